@@ -15,6 +15,8 @@
   <description>One system on all modules, with a page that breaks it.</description>
 
   <properties>
+    <!-- Another major version could not open the data directory of an earlier start. -->
+    <postgres-binaries.version>${postgres17-binaries.version}</postgres-binaries.version>
     <!-- The only example with a coverage gate, because the course asks for 80 %. Child processes are not measured. -->
     <ashlar.skipCoverage>${skipTests}</ashlar.skipCoverage>
     <ashlar.coverage.line>0.85</ashlar.coverage.line>
@@ -123,7 +125,7 @@
       <version>${jmustache.version}</version>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>

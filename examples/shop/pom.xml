@@ -16,6 +16,8 @@
   <description>A shop on Spring Boot, as one process or as microservices.</description>
 
   <properties>
+    <!-- Another major version could not open the data directory of an earlier start. -->
+    <postgres-binaries.version>${postgres17-binaries.version}</postgres-binaries.version>
     <!-- An application: it exports nothing. -->
     <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
     <!-- No library for others. -->

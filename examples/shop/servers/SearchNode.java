@@ -1,8 +1,10 @@
 import java.util.List;
 import java.util.Map;
+import org.opensearch.Version;
 import org.opensearch.common.settings.Settings;
 import org.opensearch.node.InternalSettingsPreparer;
 import org.opensearch.node.Node;
+import org.opensearch.plugins.PluginInfo;
 import org.opensearch.transport.Netty4Plugin;
 
 /** One node of OpenSearch on loopback. The arguments are its directory and its port. */
@@ -10,8 +12,14 @@ public class SearchNode extends Node {
   SearchNode(Settings settings) {
     super(
         InternalSettingsPreparer.prepareEnvironment(settings, Map.of(), null, () -> "logs"),
-        List.of(Netty4Plugin.class),
+        List.of(plugin(Netty4Plugin.class)),
         true);
+  }
+
+  private static PluginInfo plugin(Class<?> type) {
+    String name = type.getName();
+    String java = System.getProperty("java.specification.version");
+    return new PluginInfo(name, name, "NA", Version.CURRENT, java, name, List.of(), false);
   }
 
   public static void main(String[] arguments) throws Exception {

@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <properties>
-    <opensearch.version>2.19.8</opensearch.version>
+    <opensearch.version>3.10.1</opensearch.version>
   </properties>
 
   <dependencyManagement>

@@ -76,7 +76,7 @@ class FeedTest {
         assertThat(bob.feed()).as("a follow brings the earlier posts").containsExactly("2", "1"));
 
     ada.send(second + "/delete");
-    assertThat(bob.get("/?size=1").findValuesAsText("text")).containsExactly("1");
+    assertThat(bob.get("/?size=1").findValuesAsString("text")).containsExactly("1");
     assertThatThrownBy(() -> bob.get(second)).hasMessageContaining("404");
     assertThatThrownBy(() -> bob.send(second + "/comments", "text", "late"))
         .hasMessageContaining("404");
@@ -99,7 +99,7 @@ class FeedTest {
       ada.send(ada.post("a mistake") + "/delete");
     }
 
-    assertThat(ada.get("/?size=2").findValuesAsText("text")).containsExactly("3", "2");
+    assertThat(ada.get("/?size=2").findValuesAsString("text")).containsExactly("3", "2");
     assertThat(ada.readAll("/?size=2", () -> {})).containsExactly("3", "2", "1");
   }
 
@@ -202,7 +202,7 @@ class FeedTest {
     String text = "I \u2764\ufe0fLutetia, its Cr\u00eaperie and \u304c";
     long id = idOf(ada, ada.post(text)).id();
     String search = "/search?q=lutetia+creperie+%E3%81%8C";
-    assertThat(ada.get(search).findValuesAsText("text")).containsExactly(text);
+    assertThat(ada.get(search).findValuesAsString("text")).containsExactly(text);
     assertThat(ada.get("/search?q=lutetia+%E3%81%8B").get("posts")).isEmpty();
 
     for (String url : site.databases) {
@@ -212,7 +212,7 @@ class FeedTest {
     }
     site.services.posts().reindex();
 
-    assertThat(ada.get(search).findValuesAsText("text")).containsExactly(text);
+    assertThat(ada.get(search).findValuesAsString("text")).containsExactly(text);
   }
 
   private static PostId idOf(User author, String path) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.microblog.RunningSite.User;
 import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.lab.Landscapes;
@@ -22,6 +21,7 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /** Images, as a browser uploads and fetches them. */
 @ExtendWith(RunningSite.Shared.class)
@@ -40,7 +40,8 @@ class ImageUploadTest {
 
     String hash = Hashes.of(file);
     String folder = "/images/" + hash;
-    assertThat(List.of(first, second)).allMatch(reply -> reply.get("image").asText().equals(hash));
+    assertThat(List.of(first, second))
+        .allMatch(reply -> reply.get("image").asString().equals(hash));
     Bucket<String, byte[]> sizes = site.store.bucket("sizes", String.class, byte[].class);
     eventually(() ->
         assertThat(sizes.get(hash + "/LARGE"))
@@ -59,12 +60,12 @@ class ImageUploadTest {
         .isEqualTo(304);
     assertThat(browser.get(folder + "/original.jpg").statusCode()).isEqualTo(404);
 
-    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
+    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asString() + "/delete");
     site.services.images().collect(Instant.MAX);
     site.rpc.service(Operations.class).purgeImages();
     assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(200);
 
-    ada.send("/users/" + ada.name() + "/posts/" + second.get("id").asText() + "/delete");
+    ada.send("/users/" + ada.name() + "/posts/" + second.get("id").asString() + "/delete");
     eventually(() -> assertThat(browser.get(folder + "/small.jpg").statusCode()).isEqualTo(404));
     site.services.images().collect(Instant.EPOCH);
     assertThat(sizes.get(hash + "/SMALL")).as("a recent upload may still get its post").isNotNull();
@@ -110,7 +111,8 @@ class ImageUploadTest {
     Images images = site.services.images();
     Instant beforeUploads = Instant.now();
     byte[] largest = Arrays.copyOf(Landscapes.draw(41), Images.MAX_BYTES);
-    String shown = site.client.upload(ada.token(), "", "k1", largest).join().get("image").asText();
+    String shown =
+        site.client.upload(ada.token(), "", "k1", largest).join().get("image").asString();
     String unused = images.store(ada.name(), new ByteArrayInputStream(Landscapes.draw(42)));
 
     images.collect(beforeUploads);

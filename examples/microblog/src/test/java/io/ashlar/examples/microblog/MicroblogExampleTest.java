@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.microblog.RunningSite.User;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /** The site as its users see it, through the proxy and the JSON API. */
 @ExtendWith(RunningSite.Shared.class)
@@ -35,7 +35,7 @@ class MicroblogExampleTest {
     assertThat(ada.feed()).as("an author reads her own write").containsExactly("Hello, Bob");
     eventually(() -> assertThat(bob.feed()).containsExactly("Hello, Bob"));
     assertThat(eve.feed()).isEmpty();
-    assertThat(bob.get("/users/" + bob.name()).get("following").findValuesAsText("name"))
+    assertThat(bob.get("/users/" + bob.name()).get("following").findValuesAsString("name"))
         .containsExactly(ada.name());
   }
 
@@ -51,7 +51,7 @@ class MicroblogExampleTest {
     assertThatThrownBy(() -> ada.send("/posts", "text", "other", "key", "k1"))
         .hasMessageContaining("409");
 
-    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asText() + "/delete");
+    ada.send("/users/" + ada.name() + "/posts/" + first.get("id").asString() + "/delete");
     ada.send("/posts", "text", "once", "key", "k1");
     assertThat(ada.feed()).as("a late retry does not revive a deleted post").isEmpty();
   }
@@ -70,11 +70,11 @@ class MicroblogExampleTest {
     JsonNode page = bob.get(post + "?size=1");
     assertThat(page.at("/post/liked").asBoolean()).isTrue();
     assertThat(page.at("/post/comments").asInt()).isEqualTo(2);
-    assertThat(page.at("/replies/0/text").asText()).isEqualTo("Again");
+    assertThat(page.at("/replies/0/text").asString()).isEqualTo("Again");
     assertThat(
-            bob.get(post + "?cursor=" + page.get("next").asText())
+            bob.get(post + "?cursor=" + page.get("next").asString())
                 .get("replies")
-                .findValuesAsText("text"))
+                .findValuesAsString("text"))
         .containsExactly("Done");
     assertThatThrownBy(() -> bob.send(post + "/comments", "text", "Other", "key", "k1"))
         .hasMessageContaining("409");

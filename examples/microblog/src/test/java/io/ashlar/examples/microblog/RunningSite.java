@@ -3,7 +3,6 @@ package io.ashlar.examples.microblog;
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.microblog.lab.Client;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The site in this JVM: one instance and its gateway, on two databases of one server. Its bus is in
@@ -62,20 +62,20 @@ public final class RunningSite implements AutoCloseable {
 
     /** Posts a text, and returns the path of the post. */
     public String post(String text) {
-      return "/users/" + name + "/posts/" + send("/posts", "text", text).get("id").asText();
+      return "/users/" + name + "/posts/" + send("/posts", "text", text).get("id").asString();
     }
 
     /** Follows a user, and waits until that user's shard knows it. */
     public void follow(User other) {
       send("/users/" + other.name + "/follow");
       eventually(() ->
-          assertThat(get("/users/" + other.name).get("followers").findValuesAsText("name"))
+          assertThat(get("/users/" + other.name).get("followers").findValuesAsString("name"))
               .contains(name));
     }
 
     /** Returns the texts on the first page of the feed. */
     public List<String> feed() {
-      return get("/").findValuesAsText("text");
+      return get("/").findValuesAsString("text");
     }
 
     /** Returns the texts on all pages of a list, and runs an action between the pages. */
@@ -85,8 +85,8 @@ public final class RunningSite implements AutoCloseable {
       do {
         JsonNode page = get(path + "&cursor=" + cursor);
         assertThat(page.get("degraded").asBoolean()).isFalse();
-        texts.addAll(page.findValuesAsText("text"));
-        cursor = page.get("next").asText();
+        texts.addAll(page.findValuesAsString("text"));
+        cursor = page.get("next").asString();
         between.run();
       } while (!cursor.isEmpty());
       return texts;

@@ -141,7 +141,7 @@ class WebRequestTest {
 
     mistakes.forEach((reason, request) ->
         assertThatThrownBy(request::run).as(reason).hasMessageContaining(reason));
-    assertThat(ada.get(ada.post("😀".repeat(280))).at("/post/text").asText())
+    assertThat(ada.get(ada.post("😀".repeat(280))).at("/post/text").asString())
         .isEqualTo("😀".repeat(280));
     assertThat(new Browser(site.url).post("/tokens", "name=ada&password=100%sure").body())
         .contains("%25");

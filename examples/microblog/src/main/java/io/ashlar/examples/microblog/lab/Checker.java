@@ -1,6 +1,5 @@
 package io.ashlar.examples.microblog.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Posts once a second, and reads the feeds of followers, all through the proxy. It retries each
@@ -115,8 +115,9 @@ public final class Checker implements AutoCloseable {
       }
       page.path("posts")
           .forEach(post ->
-              entries.add(new Ledger.Entry(post.path("id").asLong(), post.path("text").asText())));
-      cursor = page.path("next").asText();
+              entries.add(
+                  new Ledger.Entry(post.path("id").asLong(), post.path("text").asString())));
+      cursor = page.path("next").asString();
     }
     lastWalkNanos = System.nanoTime();
     return Optional.of(new Ledger.Walk(reader, start, entries, cursor.isEmpty()));

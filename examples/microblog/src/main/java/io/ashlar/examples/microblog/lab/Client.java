@@ -2,14 +2,10 @@ package io.ashlar.examples.microblog.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -23,10 +19,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A client of the JSON API. Thread-safe. */
 public final class Client {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
 
   private final URI site;
   private final Duration timeout;
@@ -116,10 +114,6 @@ public final class Client {
       throw new RequestException(
           response.statusCode(), response.statusCode() + " " + response.body().strip());
     }
-    try {
-      return JSON.readTree(response.body());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(response.body());
   }
 }

@@ -2,7 +2,6 @@ package io.ashlar.examples.microblog.lab;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.feed.Timeline;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs one experiment at a time, because three replicas survive the loss of only one. Each

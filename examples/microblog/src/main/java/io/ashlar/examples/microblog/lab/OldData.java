@@ -68,7 +68,7 @@ final class OldData {
       images.add(
           Client.insist(() -> client.upload(token, "By " + author, "old", image))
               .path("image")
-              .asText());
+              .asString());
     }
     if (readers.size() / authors.size() + 1 < pullThreshold) {
       SiblingBucket<String, Timeline> bucket =

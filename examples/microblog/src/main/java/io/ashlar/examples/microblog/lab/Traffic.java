@@ -1,6 +1,5 @@
 package io.ashlar.examples.microblog.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Console;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The steady load: an open loop through the proxy, without retries of its own. A request succeeds
@@ -114,8 +114,8 @@ final class Traffic implements AutoCloseable {
   private JsonNode choosePopular(JsonNode profile) {
     JsonNode post = profile.path("posts").path(0);
     // Choose only generated posts. A visitor could delete any other post at any time.
-    if (Population.SAYINGS.contains(post.path("text").asText())) {
-      popular = "/users/" + post.path("author").asText() + "/posts/" + post.path("id").asText();
+    if (Population.SAYINGS.contains(post.path("text").asString())) {
+      popular = "/users/" + post.path("author").asString() + "/posts/" + post.path("id").asString();
     }
     return profile;
   }

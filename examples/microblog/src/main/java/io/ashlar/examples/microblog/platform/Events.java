@@ -2,8 +2,6 @@ package io.ashlar.examples.microblog.platform;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.messaging.Bus;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.inbox.Inbox;
@@ -22,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Carries events from a transaction to their handler. Thread-safe.
@@ -35,8 +34,7 @@ import java.util.stream.Stream;
 public final class Events implements AutoCloseable {
   private static final int PARTITIONS = 6;
   private static final String GROUP = "microblog";
-  private static final ObjectMapper MAPPER =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final JsonMapper MAPPER = new JsonMapper();
   private static final Serializer JSON =
       Serializer.of(MAPPER::writeValueAsBytes, MAPPER::readValue);
 

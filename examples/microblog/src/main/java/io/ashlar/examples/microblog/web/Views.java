@@ -2,7 +2,6 @@ package io.ashlar.examples.microblog.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.Template;
 import io.ashlar.examples.microblog.image.Images;
@@ -17,10 +16,11 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sends a response as JSON, or as a page. Templates escape every value. Thread-safe. */
 final class Views {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = new JsonMapper();
 
   private final Mustache.Compiler compiler =
       Mustache.compiler()
@@ -80,7 +80,7 @@ final class Views {
   }
 
   /** Ends a request that has changed something. A redirect keeps a reload from repeating it. */
-  static void done(Visit visit, String location, Map<String, ?> data) throws IOException {
+  static void done(Visit visit, String location, Map<String, ?> data) {
     if (visit.wantsJson()) {
       json(visit, data);
     } else {
@@ -88,7 +88,7 @@ final class Views {
     }
   }
 
-  static void json(Visit visit, Map<String, ?> data) throws IOException {
+  static void json(Visit visit, Map<String, ?> data) {
     visit.http.contentType("application/json").result(JSON.writeValueAsBytes(data));
   }
 }

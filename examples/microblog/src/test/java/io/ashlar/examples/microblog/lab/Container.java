@@ -1,7 +1,5 @@
 package io.ashlar.examples.microblog.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A container of the application, as one of the deployment files describes it. */
 record Container(
@@ -25,7 +25,7 @@ record Container(
         containers.add(
             new Container(
                 service.getKey(),
-                settings.get("command").asText(),
+                settings.get("command").asString(),
                 strings(settings.get("environment")),
                 List.of()));
       }
@@ -42,7 +42,7 @@ record Container(
     Map<String, JsonNode> sources = new HashMap<>();
     List<Container> pods = new ArrayList<>();
     for (JsonNode object : objects) {
-      String name = object.at("/metadata/name").asText();
+      String name = object.at("/metadata/name").asString();
       sources.putIfAbsent(name, object.has("data") ? object.get("data") : object.get("stringData"));
       for (int ordinal = 0; ordinal < object.at("/spec/replicas").asInt(); ordinal++) {
         pods.add(pod(name + "-" + ordinal, object.get("spec"), sources));
@@ -53,30 +53,30 @@ record Container(
 
   private static Container pod(String name, JsonNode set, Map<String, JsonNode> sources) {
     JsonNode container = set.at("/template/spec/containers/0");
-    String host = name + "." + set.get("serviceName").asText();
+    String host = name + "." + set.get("serviceName").asString();
     Map<String, String> environment = new HashMap<>();
     container
         .get("envFrom")
-        .findValuesAsText("name")
+        .findValuesAsString("name")
         .forEach(source -> environment.putAll(strings(sources.get(source))));
     for (JsonNode variable : container.get("env")) {
       boolean isName =
-          variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name");
+          variable.at("/valueFrom/fieldRef/fieldPath").asString().equals("metadata.name");
       environment.put(
-          variable.get("name").asText(),
-          isName ? name : variable.get("value").asText().replace("$(EXAMPLE_NODE)", name));
+          variable.get("name").asString(),
+          isName ? name : variable.get("value").asString().replace("$(EXAMPLE_NODE)", name));
     }
     List<String> probes =
         container.findValues("httpGet").stream()
             .map(get ->
-                get.get("scheme").asText()
+                get.get("scheme").asString()
                     + "://"
                     + host
                     + ":"
                     + get.get("port")
-                    + get.get("path").asText())
+                    + get.get("path").asString())
             .toList();
-    return new Container(host, container.at("/args/0").asText(), environment, probes);
+    return new Container(host, container.at("/args/0").asString(), environment, probes);
   }
 
   /** Returns the Dockerfile's arguments for {@code java}, with the class path of this JVM. */
@@ -85,7 +85,8 @@ record Container(
     parse(Files.readString(Path.of("Dockerfile")).replaceFirst("(?s).*ENTRYPOINT (.*?]).*", "$1"))
         .get(0)
         .forEach(word ->
-            words.add(word.asText().replace("/app/lib/*", System.getProperty("java.class.path"))));
+            words.add(
+                word.asString().replace("/app/lib/*", System.getProperty("java.class.path"))));
     words.add(argument);
     return words.subList(1, words.size());
   }
@@ -93,11 +94,11 @@ record Container(
   static JsonNode parse(String yaml) {
     List<Object> documents = new ArrayList<>();
     new Load(LoadSettings.builder().build()).loadAllFromString(yaml).forEach(documents::add);
-    return new ObjectMapper().valueToTree(documents);
+    return new JsonMapper().valueToTree(documents);
   }
 
   private static Map<String, String> strings(JsonNode map) {
     return map.properties().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asText()));
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asString()));
   }
 }

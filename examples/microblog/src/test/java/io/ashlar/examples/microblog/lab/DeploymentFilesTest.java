@@ -2,11 +2,11 @@ package io.ashlar.examples.microblog.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The settings of the deployment files whose absence only a real cluster would reveal. */
 class DeploymentFilesTest {
@@ -18,7 +18,7 @@ class DeploymentFilesTest {
   void podsFitAClusterWithATaintedControlPlaneAndTwoWorkers() throws IOException {
     JsonNode constraints = read("kubernetes.yaml").findValue("topologySpreadConstraints");
 
-    assertThat(constraints.at("/0/nodeTaintsPolicy").asText()).isEqualTo("Honor");
+    assertThat(constraints.at("/0/nodeTaintsPolicy").asString()).isEqualTo("Honor");
   }
 
   /** The name server takes 30 seconds, a reconnect 10, and the proxy's next lookup 5. */

@@ -80,7 +80,7 @@ class ExperimentReportsTest {
   void pushIsReportedOnlyWhenItHasReachedTheLastFan() {
     String ada = population.tokenOf("ada");
     eventually(() ->
-        assertThat(Client.insist(() -> client.get(ada, "/?size=99")).findValuesAsText("author"))
+        assertThat(Client.insist(() -> client.get(ada, "/?size=99")).findValuesAsString("author"))
             .contains(Population.CELEBRITY));
     deployment.operationsOfLeader().setPullThreshold(Integer.MAX_VALUE);
     for (String name : deployment.instances()) {

@@ -277,7 +277,7 @@ class NamespacesTest {
             Client.insist(
                     () -> client.post("", "/accounts", "name", name, "password", "a password"))
                 .get("token")
-                .asText());
+                .asString());
       }
       Stream.of("ada", "bob")
           .forEach(name ->
@@ -285,7 +285,7 @@ class NamespacesTest {
       String image =
           Client.insist(() -> client.upload(tokens.get("ada"), "", "k", Landscapes.draw(1)))
               .get("image")
-              .asText();
+              .asString();
       assertThat(ImageIO.read(site.resolve("/images/" + image + "/small.jpg").toURL()).getWidth())
           .isEqualTo(240);
       try (Checker checker =

@@ -46,7 +46,7 @@ class ProcessesTest {
       assertThat(lab.run("celebrity", "")).contains("pulled, and reached the last of 500 fans");
       assertThat(press(lab, "/threshold/infinity")).isEqualTo(200);
       eventually(() ->
-          assertThat(room.get("", "/state").join().findValuesAsText("pullThreshold"))
+          assertThat(room.get("", "/state").join().findValuesAsString("pullThreshold"))
               .containsOnly("" + Integer.MAX_VALUE));
       assertThat(lab.run("celebrity", "")).contains("pushed, and reached the last of 500 fans");
       assertThatThrownBy(room.post("", "/experiments/kill")::join).hasMessageContaining("403");
@@ -57,12 +57,12 @@ class ProcessesTest {
       assertThatThrownBy(lab::audit).hasMessage("db1 is down; type start db1");
       assertThatThrownBy(() -> lab.breakAtRandom(List.of()))
           .hasMessage("db1 is down; type start db1");
-      assertThat(room.get("", "/state").join().at("/processes/db1").asText()).isEqualTo("down");
+      assertThat(room.get("", "/state").join().at("/processes/db1").asString()).isEqualTo("down");
       eventually(() ->
           assertThat(Client.insist(() -> site.get("", "/search")).get("degraded").asBoolean())
               .isTrue());
-      eventually(
-          () -> assertThat(room.get("", "/state").join().findValuesAsText("db1")).contains("OPEN"));
+      eventually(() ->
+          assertThat(room.get("", "/state").join().findValuesAsString("db1")).contains("OPEN"));
       launcher.restart("db1");
 
       assertThat(lab.run("cut", "")).contains("Cut the link between the leader");
@@ -71,9 +71,10 @@ class ProcessesTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(5))
           .pollInterval(Duration.ofMillis(500))
-          .until(() -> room.get("", "/state").join().at("/running/experiment").asText().isEmpty());
+          .until(
+              () -> room.get("", "/state").join().at("/running/experiment").asString().isEmpty());
 
-      assertThat(room.get("", "/state").join().at("/log/0/text").asText())
+      assertThat(room.get("", "/state").join().at("/log/0/text").asString())
           .startsWith("Killed the leader");
       assertThat(lab.audit()).matches("acknowledged posts: [1-9]\\d*, lost: 0, duplicated: 0; .*");
       assertThat(launcher.directory().resolve("n1.log"))
