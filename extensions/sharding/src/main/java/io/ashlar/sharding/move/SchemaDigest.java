@@ -14,6 +14,10 @@ public record SchemaDigest(String shard, Set<String> lines) {
   /**
    * Lists the schema, except for objects that may differ between shards: Ashlar's own objects and
    * the history tables of migration tools. User-defined objects have OIDs of at least 16384.
+   *
+   * <p>Names that PostgreSQL chooses are left out where they depend on its version or on a table's
+   * history: those of {@code NOT NULL} constraints, and of the constraints that it derives for
+   * partitions.
    */
   private static final String QUERY =
       """
@@ -29,8 +33,12 @@ public record SchemaDigest(String shard, Set<String> lines) {
           format_type(atttypid, atttypmod), attcollation::regcollation, attnotnull, pg_get_expr(adbin, adrelid))
         FROM relation r JOIN pg_attribute ON attrelid = r.oid AND attnum > 0 AND NOT attisdropped
         LEFT JOIN pg_attrdef ON adrelid = r.oid AND adnum = attnum
-      UNION ALL SELECT concat_ws(' ', 'constraint', nullif(conrelid, 0)::regclass, conname, pg_get_constraintdef(oid))
-        FROM pg_constraint WHERE conrelid IN (SELECT oid FROM relation) OR contypid >= 16384
+      UNION ALL SELECT concat_ws(' ', 'constraint', nullif(conrelid, 0)::regclass,
+          CASE WHEN contype <> 'n' THEN conname END, pg_get_constraintdef(oid))
+        FROM pg_constraint WHERE (conrelid IN (SELECT oid FROM relation) OR contypid >= 16384)
+          AND conparentid = 0 AND (contype <> 'n' OR NOT convalidated)
+      UNION ALL SELECT concat_ws(' ', 'domain', oid::regtype, 'not null') FROM pg_type
+        WHERE typnotnull AND typnamespace IN (TABLE space)
       UNION ALL SELECT concat_ws(' ', pg_get_indexdef(indexrelid), indisvalid)
         FROM pg_index WHERE indrelid IN (SELECT oid FROM relation)
       UNION ALL SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled) FROM pg_trigger

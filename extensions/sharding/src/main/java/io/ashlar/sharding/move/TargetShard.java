@@ -24,6 +24,16 @@ public final class TargetShard {
           AND (c.relreplident = 'd' AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident))))\
       """;
 
+  /** From PostgreSQL 18 on, a published table with such an identity cannot be updated. */
+  private static final String GENERATED_IDENTITY =
+      """
+      SELECT FROM pg_class c JOIN pg_attribute g ON g.attrelid = c.oid AND g.attgenerated <> '' AND NOT g.attisdropped
+      WHERE coalesce(pg_partition_root(c.oid), c.oid) = ?::regclass AND c.relkind = 'r'
+        AND current_setting('server_version_num')::int >= 180000 AND (c.relreplident = 'f' OR EXISTS (
+        SELECT FROM pg_index i WHERE i.indrelid = c.oid AND g.attnum = ANY(i.indkey[:i.indnkeyatts - 1])
+          AND (c.relreplident = 'd' AND i.indisprimary OR c.relreplident = 'i' AND i.indisreplident)))\
+      """;
+
   private static final String BARRIER_GRANTS =
       """
       SELECT format('GRANT %s ON %s TO %s', privilege_type, oid::regclass,
@@ -74,6 +84,11 @@ public final class TargetShard {
       throw Errors.rejected(
           "The shard key of " + name + " is outside its replica identity, or the table is unlogged",
           "Give a logged table a primary key that is not deferrable, or REPLICA IDENTITY FULL");
+    }
+    if (Jdbc.exists(from, GENERATED_IDENTITY, name)) {
+      throw Errors.rejected(
+          "The replica identity of " + name + " contains a generated column",
+          "Make a primary key or a unique index without such a column its replica identity");
     }
     if (isNew() && Jdbc.exists(to, "SELECT FROM " + name + " LIMIT 1")) {
       throw Errors.rejected("The new shard " + target + " has rows in " + name, "Empty the table");

@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +50,16 @@ final class PostgresBinaries {
 
   /** Returns the archive for this system, or empty if the class path has none. */
   static Optional<URL> archive() {
-    String name = archiveName(System.getProperty("os.name"), System.getProperty("os.arch"));
-    return Optional.ofNullable(PostgresBinaries.class.getClassLoader().getResource(name));
+    return Optional.ofNullable(PostgresBinaries.class.getClassLoader().getResource(archiveName()));
+  }
+
+  /** Returns the archive for this system inside a jar that is not on the class path. */
+  static URL archiveIn(Path jar) throws IOException {
+    return URI.create("jar:" + jar.toUri() + "!/" + archiveName()).toURL();
+  }
+
+  private static String archiveName() {
+    return archiveName(System.getProperty("os.name"), System.getProperty("os.arch"));
   }
 
   static String archiveName(String system, String architecture) {
