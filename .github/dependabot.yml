@@ -8,9 +8,7 @@ updates:
       patches:
         update-types: [patch]
     ignore:
-      # The starter is compiled against the oldest Spring Boot that it supports, and the tests use JUnit 5.
-      - dependency-name: "org.springframework*"
-        update-types: ["version-update:semver-major"]
+      # The tests use JUnit 5.
       - dependency-name: "org.junit*"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions

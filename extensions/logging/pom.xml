@@ -15,11 +15,6 @@
   <name>Ashlar logging</name>
   <description>A Logback encoder for JSON lines in the Elastic Common Schema. Needs no Spring.</description>
 
-  <properties>
-    <!-- The version of Spring Boot 3.5. The shop runs these classes with the version of Boot 4. -->
-    <logback.version>1.5.34</logback.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

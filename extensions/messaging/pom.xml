@@ -137,34 +137,6 @@
           </additionalOptions>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The clients that Spring Boot 3.5 manages, for OlderLibrariesTest. -->
-            <id>older-libraries</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/older-libraries</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>3.9.1</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.lettuce</groupId>
-                  <artifactId>lettuce-core</artifactId>
-                  <version>6.6.0.RELEASE</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

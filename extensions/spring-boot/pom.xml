@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-spring-boot-starter</artifactId>
   <name>Ashlar Spring Boot starter</name>
-  <description>Caches, guards, load balancing, remote calls and messaging, configured by Spring Boot 3.5 and 4.</description>
+  <description>Caches, guards, load balancing, remote calls and messaging, configured by Spring Boot.</description>
 
   <properties>
     <!-- In all tiers: these tests start servers and frameworks, and have no loop that would repay the optimizing compiler. -->
@@ -21,24 +21,22 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- A bill of materials would list the libraries that Boot manages as required, although the application chooses them. -->
     <ashlar.skipSbom>true</ashlar.skipSbom>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Spring Cloud's BOM is not imported, because it overlaps with Boot's. -->
-    <spring-cloud.version>4.3.3</spring-cloud.version>
-    <spring-cloud-gateway.version>4.3.5</spring-cloud-gateway.version>
-    <spring-cloud-netflix.version>4.3.1</spring-cloud-netflix.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
+    <spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
+    <spring-cloud-netflix.version>5.1.1</spring-cloud-netflix.version>
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. Maven 4 warns of BOMs that disagree. -->
-    <jackson.version>2.21.4</jackson.version>
-    <junit.version>5.12.2</junit.version>
-    <lettuce.version>6.6.0.RELEASE</lettuce.version>
-    <logback.version>1.5.34</logback.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <netty.version>4.1.135.Final</netty.version>
+    <jackson.version>2.21.9</jackson.version>
+    <jackson3.version>3.1.9</jackson3.version>
+    <lettuce.version>7.8.0.RELEASE</lettuce.version>
+    <logback.version>1.6.8</logback.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- Before Boot's BOM, so that the tests stay on JUnit 5 with Boot 4. -->
+        <!-- Before Boot's BOM, so that the tests stay on JUnit 5. -->
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -109,7 +107,22 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-restclient</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-sql</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -186,6 +199,16 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-cache</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-data-redis</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -276,40 +299,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Tests the classes that were compiled for Boot 3.5 on Boot 4: -Pboot4 -Dmaven.main.skip -->
-      <id>boot4</id>
-      <properties>
-        <spring-boot.version>4.2.1</spring-boot.version>
-        <spring-cloud.version>5.1.1</spring-cloud.version>
-        <spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
-        <spring-cloud-netflix.version>5.1.1</spring-cloud-netflix.version>
-        <jackson.version>2.21.9</jackson.version>
-        <jackson3.version>3.1.9</jackson3.version>
-        <junit.version>5.14.5</junit.version>
-        <lettuce.version>7.8.0.RELEASE</lettuce.version>
-        <logback.version>1.6.8</logback.version>
-        <micrometer.version>1.18.1</micrometer.version>
-        <netty.version>4.2.22.Final</netty.version>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-cache</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-data-redis</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-restclient</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
     <profile>
       <!-- For EurekaTest alone: the server is large, and its libraries would change the applications of other tests. -->
       <id>eureka</id>

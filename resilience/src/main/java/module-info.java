@@ -33,7 +33,8 @@ module io.ashlar.resilience {
       io.ashlar.raft,
       io.ashlar.rpc,
       io.ashlar.rpc.grpc,
-      io.ashlar.sharding;
+      io.ashlar.sharding,
+      io.ashlar.spring;
   exports io.ashlar.resilience.meter to
       io.ashlar.coordination,
       io.ashlar.kv,

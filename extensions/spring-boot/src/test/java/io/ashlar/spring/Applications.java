@@ -20,6 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.ClassUtils;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Starts applications with all auto-configurations, as a user's main class does. */
 final class Applications {
@@ -77,14 +78,9 @@ final class Applications {
 
   /** Gives an application a name, a bus in memory and Jackson. */
   static ApplicationContextRunner withMessaging(ApplicationContextRunner application) {
-    String jackson3 = "tools.jackson.databind.json.JsonMapper";
-    String mapper =
-        ClassUtils.isPresent(jackson3, null)
-            ? jackson3
-            : "com.fasterxml.jackson.databind.ObjectMapper";
     return application
         .withPropertyValues("spring.application.name=shop")
         .withBean(Bus.class, MemoryBus::new)
-        .withBean(ClassUtils.resolveClassName(mapper, null));
+        .withBean(JsonMapper.class);
   }
 }

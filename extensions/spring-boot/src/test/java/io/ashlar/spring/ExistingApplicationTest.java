@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -37,7 +38,6 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.javapoet.ClassName;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -170,17 +170,10 @@ class ExistingApplicationTest {
   }
 
   /** Runs the generator of {@code process-aot}, and returns the names of its source files. */
-  private static Set<String> processAheadOfTime(GenericApplicationContext context)
-      throws ReflectiveOperationException {
-    // Spring renamed this class between the supported versions.
-    String oldName = "org.springframework.aot.generate.ClassNameGenerator";
-    String newName = "org.springframework.aot.generate.NameGenerator";
-    Class<?> type = Class.forName(ClassUtils.isPresent(oldName, null) ? oldName : newName);
-    ClassName application = ClassName.get("example", "Shop");
-    Object names = type.getConstructor(ClassName.class).newInstance(application);
-    var constructor = DefaultGenerationContext.class.getConstructor(type, GeneratedFiles.class);
+  private static Set<String> processAheadOfTime(GenericApplicationContext context) {
     var files = new InMemoryGeneratedFiles();
-    var generation = constructor.newInstance(names, files);
+    var generation =
+        new DefaultGenerationContext(new NameGenerator(ClassName.get("example", "Shop")), files);
     new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
     generation.writeGeneratedContent();
     return files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE).keySet();

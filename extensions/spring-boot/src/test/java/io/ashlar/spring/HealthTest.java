@@ -2,10 +2,9 @@ package io.ashlar.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
 class HealthTest {
   record Broken(String name, Map<String, ?> healthDetails, boolean isUp) implements HealthCheck {}
@@ -16,13 +15,10 @@ class HealthTest {
         .withPropertyValues("ashlar.cache.enabled=true")
         .withBean(HealthCheck.class, () -> new Broken("disk", Map.of("free", 0), false))
         .run(context -> {
-          Object indicator = context.getBean("ashlarHealthIndicator");
+          HealthIndicator indicator =
+              context.getBean("ashlarHealthIndicator", HealthIndicator.class);
 
-          assertThat(indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator))
-              .hasToString("DOWN {disk={free=0}}");
-          assertThat(new HashSet<>(List.of(indicator))).contains(indicator);
-          assertThat(indicator.equals(indicator)).isTrue();
-          assertThat(indicator.equals(context)).isFalse();
+          assertThat(indicator.health()).hasToString("DOWN {disk={free=0}}");
         });
   }
 

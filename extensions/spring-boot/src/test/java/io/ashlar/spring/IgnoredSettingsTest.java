@@ -12,17 +12,16 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.util.ClassUtils;
 
 /** What the starter cannot honor stops the application, instead of having no effect. */
 class IgnoredSettingsTest {
@@ -98,15 +97,8 @@ class IgnoredSettingsTest {
 
   @Test
   void serviceConnectionOfRedisStopsTheStartOfSharedCaches() {
-    Class<?> details =
-        Stream.of(
-                "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails",
-                "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails")
-            .filter(name -> ClassUtils.isPresent(name, null))
-            .map(name -> ClassUtils.resolveClassName(name, null))
-            .findFirst()
-            .orElseThrow();
-    Object container = new ProxyFactory(new Class<?>[] {details}).getProxy();
+    Object container =
+        new ProxyFactory(new Class<?>[] {DataRedisConnectionDetails.class}).getProxy();
 
     assertStops(
         Applications.runner(Caching.class)

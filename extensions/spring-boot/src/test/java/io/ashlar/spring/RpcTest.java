@@ -185,7 +185,6 @@ class RpcTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Boot 3.5 has no builder for the handler.
   void callsAreObservedOnBothSidesAndLostLogLinesAreMeasured() {
     List<String> started = new CopyOnWriteArrayList<>();
     ObservationRegistry observations = ObservationRegistry.create();
@@ -200,7 +199,7 @@ class RpcTest {
                   registry.config().meterFilter(client.getBean(MeterFilter.class));
                   observations
                       .observationConfig()
-                      .observationHandler(new DefaultMeterObservationHandler(registry));
+                      .observationHandler(DefaultMeterObservationHandler.builder(registry).build());
 
                   client.getBean(Prices.class).of("tea");
 

@@ -103,7 +103,8 @@ public final class RedisStore extends RemoteStore {
         Executors.newSingleThreadScheduledExecutor(RedisStore::heartbeatThread);
     RedisClient client = RedisClient.create();
     client.setOptions(
-        withoutMaintenanceNotifications(ClientOptions.builder())
+        ClientOptions.builder()
+            .maintNotificationsConfig(MaintNotificationsConfig.disabled())
             .protocolVersion(ProtocolVersion.RESP3)
             .autoReconnect(false)
             .sslOptions(options.ssl)
@@ -344,16 +345,6 @@ public final class RedisStore extends RemoteStore {
     isClosed = true;
     states.stopListening(this);
     disconnect.run();
-  }
-
-  /** Disables maintenance notifications, which Lettuce 7 enables by default and Lettuce 6 lacks. */
-  private static ClientOptions.Builder withoutMaintenanceNotifications(
-      ClientOptions.Builder options) {
-    try {
-      return options.maintNotificationsConfig(MaintNotificationsConfig.disabled());
-    } catch (NoClassDefFoundError lettuce6) {
-      return options;
-    }
   }
 
   /**

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -358,11 +359,10 @@ final class KafkaSubscription implements Subscription {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Its successor does not exist in kafka-clients 3.9.
   public void close() {
     isClosed = true;
     try {
-      consumer.close(CLOSE_TIMEOUT);
+      consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
     } catch (KafkaException e) {
       LOG.warn("{} could not leave its group", name, e);
     }

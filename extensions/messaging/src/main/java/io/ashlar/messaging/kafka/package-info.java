@@ -1,4 +1,4 @@
-/** The bus on Apache Kafka. Needs kafka-clients 3.9 or 4. */
+/** The bus on Apache Kafka. Needs kafka-clients 4.1 or newer. */
 @NullMarked
 package io.ashlar.messaging.kafka;
 

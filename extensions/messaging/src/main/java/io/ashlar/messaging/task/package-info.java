@@ -1,4 +1,4 @@
-/** Background tasks on Redis: immediate, delayed or recurring. Needs Lettuce 6 or 7. */
+/** Background tasks on Redis: immediate, delayed or recurring. Needs Lettuce 7. */
 @NullMarked
 package io.ashlar.messaging.task;
 

@@ -35,10 +35,7 @@ import org.springframework.core.io.ResourceLoader;
  * the application has its own or has set {@code spring.cache.type}.
  */
 @AutoConfiguration(
-    beforeName = {
-      "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
-      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
-    })
+    beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @ConditionalOnClass(Cache.class)
 @EnableConfigurationProperties(CacheProperties.class)
 @ConditionalOnPart(Part.CACHE)

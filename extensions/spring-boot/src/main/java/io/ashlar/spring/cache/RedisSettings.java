@@ -18,8 +18,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * The properties below {@code spring.data.redis}. Spring Boot's own class differs between its
- * versions.
+ * The properties below {@code spring.data.redis}. Spring Boot's own class is in a module that an
+ * application without Spring Data Redis lacks.
  */
 record RedisSettings(
     @Nullable String url,

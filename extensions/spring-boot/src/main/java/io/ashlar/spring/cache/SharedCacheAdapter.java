@@ -9,6 +9,7 @@ import io.ashlar.cache.redis.RedisStore;
 import io.ashlar.cache.redis.RemoteStoreException;
 import io.ashlar.cache.redis.TieredCache;
 import io.ashlar.cache.redis.TieredCacheBuilder;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.spring.cache.CacheProperties.Settings;
 import io.ashlar.spring.config.Keys;
 import java.time.Duration;
@@ -37,11 +38,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   /** Continues after a read, because Spring calls the cached method in the completing thread. */
   private static final Executor CONTINUATIONS =
-      Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "ashlar-cache-retrieve");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-cache-retrieve"));
 
   private final TieredCache<String, Object> cache;
   private final StaleKeys stale;

@@ -13,9 +13,12 @@ import org.springframework.util.ClassUtils;
  * the cache manager, whose fields and methods Spring inspects even if that artifact is missing.
  */
 final class SharedCaches implements AutoCloseable {
-  /** Spring Boot's own connection details, whose package and name differ between its versions. */
-  private static final String FROM_PROPERTIES =
-      "org\\.springframework\\.boot\\..*\\.Properties\\w+";
+  /** An application without Spring Data Redis lacks these two types, so they are only named. */
+  private static final String DETAILS =
+      "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails";
+
+  private static final String DETAILS_FROM_PROPERTIES =
+      "org.springframework.boot.data.redis.autoconfigure.PropertiesDataRedisConnectionDetails";
 
   private final RedisStore store;
 
@@ -39,8 +42,8 @@ final class SharedCaches implements AutoCloseable {
       Class<?> declared = Objects.requireNonNullElse(beans.getType(name, false), Object.class);
       boolean isOfRedis =
           ClassUtils.getAllInterfacesForClassAsSet(declared).stream()
-              .anyMatch(type -> type.getName().endsWith("RedisConnectionDetails"));
-      if (isOfRedis && !beans.getBean(name).getClass().getName().matches(FROM_PROPERTIES)) {
+              .anyMatch(type -> type.getName().equals(DETAILS));
+      if (isOfRedis && !beans.getBean(name).getClass().getName().equals(DETAILS_FROM_PROPERTIES)) {
         throw new IllegalArgumentException(
             "shared caches would ignore the Redis server of the bean "
                 + name

@@ -2,6 +2,7 @@ package io.ashlar.spring.cache;
 
 import io.ashlar.cache.redis.RemoteStoreException;
 import io.ashlar.cache.redis.TieredCache;
+import io.ashlar.resilience.concurrent.Threads;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,11 +24,7 @@ final class StaleKeys implements AutoCloseable {
   private static final Object ALL = new Object();
 
   private static final Executor NEW_THREAD =
-      task -> {
-        Thread thread = new Thread(task, "ashlar-cache-repair");
-        thread.setDaemon(true);
-        thread.start();
-      };
+      task -> Threads.daemon("ashlar-cache-repair", task).start();
 
   private static final Executor RETRY_EXECUTOR =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, NEW_THREAD);

@@ -7,9 +7,7 @@ import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -42,26 +40,12 @@ class AshlarSpringCloudAutoConfiguration {
       throw new Section(PREFIX)
           .invalid("enabled", null, "set it to true, or list services in " + PREFIX + ".services");
     }
-    requireSupportedBoot(SpringBootVersion.getVersion());
     requireNoNacosBalancer(Binder.get(environment));
     // The builders are discarded. Creating them validates the general and per-service properties.
     properties.builderOf("any unlisted service");
     properties.services().keySet().forEach(properties::builderOf);
     if (!Part.HTTP.isDisabled(environment)) {
       requireOneBalancerForEachService(properties, Binder.get(environment));
-    }
-  }
-
-  static void requireSupportedBoot(@Nullable String version) {
-    if (version != null && version.matches("([12]|3\\.[0-3])\\..*")) {
-      throw new IllegalStateException(
-          PREFIX
-              + " needs Spring Boot 3.4 or newer, but this is "
-              + version
-              + ", on which cancelled Gateway calls can stay in flight forever."
-              + " Upgrade Spring Boot, or set "
-              + PREFIX
-              + ".enabled=false");
     }
   }
 

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -34,7 +36,18 @@ class AshlarPropertiesAutoConfiguration {
   @Bean
   static StartupCheck ashlarStartupCheck(
       ConfigurableListableBeanFactory beans, Environment environment) {
+    requireSupportedBoot(SpringBootVersion.getVersion());
     return new StartupCheck(beans, environment);
+  }
+
+  /** An older Boot has other class names, so parts of the starter would silently stay inactive. */
+  static void requireSupportedBoot(@Nullable String version) {
+    if (version != null && version.matches("[1-3]\\..*")) {
+      throw new IllegalStateException(
+          "Ashlar's starter needs Spring Boot 4 or newer, but this is "
+              + version
+              + ": upgrade Spring Boot, or remove ashlar-spring-boot-starter");
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ashlar.spring.config;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.resilience.concurrent.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Turns addresses into sources of endpoints, and owns the thread that polls the DNS. */
 public final class Endpoints implements AutoCloseable {
@@ -28,9 +28,7 @@ public final class Endpoints implements AutoCloseable {
    */
   public Endpoints(@Nullable Discovery discovery) {
     this.discovery = discovery;
-    CustomizableThreadFactory threads = new CustomizableThreadFactory("ashlar-dns-");
-    threads.setDaemon(true);
-    scheduler = Executors.newSingleThreadScheduledExecutor(threads);
+    scheduler = Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("ashlar-dns"));
   }
 
   /** {@return whether a service registry is available} */

@@ -125,11 +125,9 @@ public final class Keys {
   /** Returns the components of a composite key, or null for any other key. */
   private static @Nullable Collection<?> partsOf(Object key) {
     return switch (key) {
-      // SimpleKey has no getter, and its toString() is the same for ("a, b", "c") and ("a", "b,
-      // c").
+      // SimpleKey has no getter, and its toString() confuses ("a, b", "c") with ("a", "b, c").
       // Reading the private field is safe, because it is part of the serialized form.
-      case SimpleKey _ ->
-          partsOf(Objects.requireNonNull(new DirectFieldAccessor(key).getPropertyValue("params")));
+      case SimpleKey _ -> partsOf(field(key, "params"));
       case Record _ -> {
         DirectFieldAccessor fields = new DirectFieldAccessor(key);
         yield Stream.of(key.getClass().getRecordComponents())
@@ -143,8 +141,28 @@ public final class Keys {
       case Map.Entry<?, ?> entry -> Arrays.asList(entry.getKey(), entry.getValue());
       case Optional<?> optional -> optional.stream().toList();
       case Collection<?> elements -> elements;
-      default -> key.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(key)) : null;
+      default ->
+          key.getClass().isArray()
+              ? Arrays.asList(ObjectUtils.toObjectArray(key))
+              : partsOfPaging(key);
     };
+  }
+
+  /**
+   * Returns the components of Spring Data's paging types that have no {@code toString}, or null for
+   * any other key. They are matched by name, because the application may lack Spring Data.
+   */
+  private static @Nullable Collection<?> partsOfPaging(Object key) {
+    return switch (key.getClass().getName()) {
+      case "org.springframework.data.domain.Unpaged" -> List.of(field(key, "sort"));
+      case "org.springframework.data.domain.Limit$Limited" -> List.of(field(key, "max"));
+      case "org.springframework.data.domain.Limit$Unlimited" -> List.of();
+      default -> null;
+    };
+  }
+
+  private static Object field(Object key, String name) {
+    return Objects.requireNonNull(new DirectFieldAccessor(key).getPropertyValue(name));
   }
 
   private static String escaped(@Nullable Object part) {

@@ -1,5 +1,8 @@
 package io.ashlar.spring.config;
 
+import io.ashlar.spring.Guarded;
+import io.ashlar.spring.InboxListener;
+import io.ashlar.spring.RpcService;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Locale;
@@ -26,24 +29,24 @@ public enum Part {
   /** The cache manager. */
   CACHE(null, null),
   /** Guarded methods. */
-  GUARDS("Guarded", "ashlarGuardedAdvisor"),
+  GUARDS(Guarded.class, "ashlarGuardedAdvisor"),
   /** Balancing of HTTP requests. */
   HTTP(null, null),
   /** The outbox and the inboxes. */
-  MESSAGING("InboxListener", "ashlarInboxes"),
+  MESSAGING(InboxListener.class, "ashlarInboxes"),
   /** Remote calls. */
-  RPC("RpcService", "ashlarRpcServer"),
+  RPC(RpcService.class, "ashlarRpcServer"),
   /** The balancer inside Spring Cloud LoadBalancer. */
   SPRING_CLOUD(null, null);
 
   static final String DISABLED = "ashlar.disabled";
 
-  private final @Nullable String annotation;
+  private final @Nullable Class<? extends Annotation> annotation;
 
   /** The name of the bean that gives the annotation its effect. */
   private final @Nullable String servingBean;
 
-  Part(@Nullable String annotation, @Nullable String servingBean) {
+  Part(@Nullable Class<? extends Annotation> annotation, @Nullable String servingBean) {
     this.annotation = annotation;
     this.servingBean = servingBean;
   }
@@ -107,7 +110,8 @@ public enum Part {
         .ifPresent(found -> {
           throw new IllegalStateException(
               "@%s of %s would have no effect, because the lazy bean %s is declared with another type. Declare %s as the return type of its @Bean method, or add @Lazy(false)"
-                  .formatted(annotation, actual.getName(), bean, actual.getSimpleName()));
+                  .formatted(
+                      found.getSimpleName(), actual.getName(), bean, actual.getSimpleName()));
         });
   }
 
@@ -115,7 +119,7 @@ public enum Part {
     throw new IllegalStateException(
         "@%s on the bean %s would have no effect. Add the module%s for %s, or list that part in %s"
             .formatted(
-                annotation,
+                annotationType().orElseThrow().getSimpleName(),
                 bean,
                 this == MESSAGING ? " and a DataSource" : " and a property",
                 prefix(),
@@ -123,9 +127,7 @@ public enum Part {
   }
 
   private Optional<Class<? extends Annotation>> annotationType() {
-    return Optional.ofNullable(annotation)
-        .flatMap(name -> MovedType.find("io.ashlar.spring." + name))
-        .map(found -> found.type().asSubclass(Annotation.class));
+    return Optional.ofNullable(annotation);
   }
 
   private Optional<String> findAnnotatedBean(ListableBeanFactory beans) {

@@ -3,6 +3,7 @@ package io.ashlar.spring.http;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.HealthSettings;
@@ -35,11 +36,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
  */
 public final class HttpServices implements HealthCheck, AutoCloseable {
   private final ExecutorService bodyReaders =
-      Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "ashlar-http-body");
-        thread.setDaemon(true);
-        return thread;
-      });
+      Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-http-body"));
 
   /**
    * Limits the number of discovered services, because each one watches the registry and service

@@ -38,10 +38,7 @@ import org.springframework.util.ClassUtils;
 
 /** Supplies a bus, an outbox and the inboxes, if the application has a database. */
 @AutoConfiguration(
-    afterName = {
-      "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
-      "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration" // Boot 4
-    })
+    afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 @ConditionalOnClass({Outbox.class, DataSourceUtils.class})
 @EnableConfigurationProperties(MessagingProperties.class)
 @ConditionalOnPart(Part.MESSAGING)

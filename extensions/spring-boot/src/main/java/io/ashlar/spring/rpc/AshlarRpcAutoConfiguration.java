@@ -5,13 +5,14 @@ import io.ashlar.rpc.RpcServer;
 import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Discovery;
 import io.ashlar.spring.config.Endpoints;
-import io.ashlar.spring.config.InterfaceFactory;
 import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Objects;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.AbstractFactoryBean;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -25,6 +26,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
@@ -72,7 +74,9 @@ class AshlarRpcAutoConfiguration {
     }
 
     private static RootBeanDefinition service(String client, Class<?> type) {
-      RootBeanDefinition definition = InterfaceFactory.define(Service.class, type);
+      RootBeanDefinition definition = new RootBeanDefinition(ServiceFactory.class);
+      definition.setTargetType(ResolvableType.forClassWithGenerics(ServiceFactory.class, type));
+      definition.getConstructorArgumentValues().addIndexedArgumentValue(0, type);
       definition.getConstructorArgumentValues().addIndexedArgumentValue(1, client);
       definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, client));
       definition.setDependsOn(CLIENTS); // So the client is closed after the beans that use it.
@@ -81,18 +85,31 @@ class AshlarRpcAutoConfiguration {
     }
   }
 
-  static final class Service<T> extends InterfaceFactory<T> {
+  /**
+   * Creates the client's proxy for an interface. Unlike an instance supplier, a factory bean
+   * survives ahead-of-time processing.
+   *
+   * @param <T> the interface, from which Spring learns the bean's type
+   */
+  static final class ServiceFactory<T> extends AbstractFactoryBean<T> {
+    private final Class<T> type;
     private final String client;
 
-    Service(Class<T> type, String client) {
-      super(type);
+    ServiceFactory(Class<T> type, String client) {
+      this.type = type;
       this.client = client;
     }
 
     @Override
+    public Class<T> getObjectType() {
+      return type;
+    }
+
+    @Override
     protected T createInstance() {
+      RpcClients clients = Objects.requireNonNull(getBeanFactory()).getBean(RpcClients.class);
       return new Section("ashlar.rpc.clients." + client + ".services")
-          .build(() -> beans().getBean(RpcClients.class).get(client).service(getObjectType()));
+          .build(() -> clients.get(client).service(type));
     }
   }
 

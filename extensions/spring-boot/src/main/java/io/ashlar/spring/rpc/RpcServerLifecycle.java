@@ -1,5 +1,6 @@
 package io.ashlar.spring.rpc;
 
+import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.spring.HealthCheck;
@@ -33,7 +34,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
   private static final Section SECTION = new Section("ashlar.rpc.server");
   private static final int DEFAULT_PORT = 9090;
 
-  /** The phase of Boot's WebServerGracefulShutdownLifecycle, which version 4 has moved. */
+  /** The phase of Boot's graceful shutdown, whose constant is in a module for web servers. */
   private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 1024;
 
   private final RpcProperties.Server properties;
@@ -170,7 +171,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
             stopped.run();
           }
         };
-    new Thread(drain, "rpc-server-drain").start();
+    Threads.nonDaemon("rpc-server-drain", drain).start();
   }
 
   @Override

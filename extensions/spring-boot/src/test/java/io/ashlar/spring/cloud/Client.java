@@ -24,7 +24,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /** The ways in which an application calls the service {@code shop} through Spring Cloud. */
-@SuppressWarnings({"deprecation", "removal"}) // RestTemplate, on Spring Boot 4
+@SuppressWarnings({"deprecation", "removal"}) // RestTemplate
 enum Client {
   GATEWAY,
   WEB_CLIENT,

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
-import io.ashlar.spring.config.MovedType;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.gateway.server.mvc.filter.LoadBalancerFilterFunctions;
@@ -139,10 +139,7 @@ final class CloudApplication implements AutoCloseable {
             .sources(ServletBeans.class)
             .web(WebApplicationType.SERVLET)
             .properties(
-                // The JDK's client is the default without Netty. Boot 4 has renamed both
-                // properties.
-                "spring.http.client.factory=jdk",
-                "spring.http.client.read-timeout=" + TIMEOUT,
+                // The JDK's client is the default without Netty.
                 "spring.http.clients.imperative.factory=jdk",
                 "spring.http.clients.read-timeout=" + TIMEOUT,
                 gateway + "routes[0].id=shop",
@@ -155,13 +152,8 @@ final class CloudApplication implements AutoCloseable {
    * Returns a builder for a Gateway on Netty. Spring Boot would prefer the Tomcat of other tests.
    */
   static SpringApplicationBuilder reactiveGateway(String furtherModules) {
-    MovedType netty =
-        MovedType.find(
-                "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory",
-                "org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory")
-            .orElseThrow();
     return builder("gateway.config|" + furtherModules)
-        .sources(netty.type())
+        .sources(NettyReactiveWebServerFactory.class)
         .web(WebApplicationType.REACTIVE);
   }
 
@@ -174,7 +166,7 @@ final class CloudApplication implements AutoCloseable {
             "server.port=0",
             "server.shutdown=immediate",
             // The gateways log each failed call, and these tests cause many.
-            "logging.group.calls=org.apache.catalina,org.springframework.boot.autoconfigure.web,"
+            "logging.group.calls=org.apache.catalina,org.springframework.boot.webmvc,"
                 + "org.springframework.boot.webflux,org.springframework.web,reactor",
             "logging.level.calls=off")
         .bannerMode(Banner.Mode.OFF)

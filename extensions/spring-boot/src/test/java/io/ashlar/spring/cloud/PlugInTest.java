@@ -325,16 +325,6 @@ class PlugInTest {
                 .hasMessageContaining("weights and clusters"));
   }
 
-  @Test
-  void rejectsSpringBootBefore34() {
-    for (String old : List.of("2.7.18", "3.2.12", "3.3.0")) {
-      assertThatThrownBy(() -> AshlarSpringCloudAutoConfiguration.requireSupportedBoot(old))
-          .hasMessageContainingAll("3.4 or newer", old);
-    }
-    Stream.of("3.4.0", "3.10.1", "4.0.0-M1")
-        .forEach(AshlarSpringCloudAutoConfiguration::requireSupportedBoot);
-  }
-
   /** After one slow call, all WebSockets once went to the other server. */
   @Test
   void uncountedChoicesAreSpreadByWeightOverTheHealthyServers() {
