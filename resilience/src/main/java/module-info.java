@@ -9,8 +9,13 @@ module io.ashlar.resilience {
   requires org.slf4j;
   requires static com.google.errorprone.annotations;
   requires static context.propagation;
+  requires static jakarta.persistence;
+  requires static java.sql;
   requires static micrometer.core;
   requires static org.jspecify;
+  requires static spring.jdbc;
+  requires static spring.orm;
+  requires static spring.tx;
 
   exports io.ashlar.resilience;
   exports io.ashlar.resilience.breaker;
@@ -21,6 +26,7 @@ module io.ashlar.resilience {
   exports io.ashlar.resilience.retry;
   exports io.ashlar.resilience.timeout;
   exports io.ashlar.resilience.call to
+      io.ashlar.kv,
       io.ashlar.loadbalancer,
       io.ashlar.resilience.redis,
       io.ashlar.rpc;
@@ -31,6 +37,8 @@ module io.ashlar.resilience {
       io.ashlar.loadbalancer.proxy,
       io.ashlar.messaging,
       io.ashlar.raft,
+      io.ashlar.raft.tool,
+      io.ashlar.resilience.redis,
       io.ashlar.rpc,
       io.ashlar.rpc.grpc,
       io.ashlar.sharding,

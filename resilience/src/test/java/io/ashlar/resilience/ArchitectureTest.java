@@ -11,7 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.resilience", "org.slf4j..", "io.micrometer.core..", "io.micrometer.context..");
+    super(
+        "io.ashlar.resilience",
+        "org.slf4j..",
+        "io.micrometer.core..",
+        "io.micrometer.context..",
+        "org.springframework..",
+        "jakarta.persistence..");
   }
 
   /**

@@ -10,6 +10,7 @@ import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.call.QueuedFuture;
 import io.ashlar.resilience.call.SharedThreads;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;
@@ -381,7 +382,7 @@ public final class Bulkhead implements Guard {
       admit(waiter);
       long end = System.nanoTime() + waitNanos; // The ticker of a test stands still meanwhile.
       for (long left = waitNanos; left > 0 && waiter.state() == Waiter.State.WAITING; ) {
-        LockSupport.parkNanos(this, left);
+        Blocking.parkNanos(this, left);
         if (Thread.interrupted()) {
           throw Calls.interrupted(new InterruptedException());
         }

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a caller, carried to another thread: its {@link CallContext}, its {@link
- * ThreadContext} and its context class loader. Values that the caller does not have are cleared
- * there, so a call never sees the context of another caller.
+ * CallLocals}, its {@link ThreadContext} and its context class loader. Values that the caller does
+ * not have are cleared there, so a call never sees the context of another caller.
  */
 public final class CarriedContext {
   private final CallContext context;
+  private final @Nullable Object[] callLocals = CallLocals.capture();
   private final ThreadContext threadLocals = ThreadContext.capture();
   private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
@@ -30,11 +31,14 @@ public final class CarriedContext {
     Runnable restore = threadLocals.attach();
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
+    @Nullable Object[] ownLocals = CallLocals.capture();
     try {
+      CallLocals.install(callLocals);
       thread.setContextClassLoader(classLoader);
       return context.call(call);
     } finally {
       thread.setContextClassLoader(before);
+      CallLocals.install(ownLocals);
       restore.run();
     }
   }

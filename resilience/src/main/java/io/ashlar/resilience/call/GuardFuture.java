@@ -44,7 +44,7 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
       CompletionStage<T> stage, Observation.Report observer) {
     if (Calls.hasSucceeded(stage)) {
       CompletableFuture<T> future = stage.toCompletableFuture();
-      observer.accept(future.join(), null);
+      observer.accept(future.resultNow(), null);
       return future;
     }
     return new GuardFuture<T>() {

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Bounded waits, which obey interrupts and the current {@link Deadline}. */
@@ -102,23 +101,24 @@ public final class Waits {
     for (long left = nanos;
         left > 0 && !Thread.currentThread().isInterrupted();
         left = end - System.nanoTime()) {
-      LockSupport.parkNanos(left);
+      Blocking.parkNanos(Waits.class, left);
     }
   }
 
   /** Sleeps before another attempt, at most until the current deadline. */
   public static void sleep(long nanos) {
-    try {
-      TimeUnit.NANOSECONDS.sleep(withinDeadline(nanos));
-    } catch (InterruptedException e) {
-      throw interrupted("retry", e);
+    long time = withinDeadline(nanos);
+    park(time);
+    if (time > 0 && Thread.currentThread().isInterrupted()) {
+      throw interrupted("retry", new InterruptedException());
     }
   }
 
   /** Waits for a latch, at most until the current deadline, and returns whether it has opened. */
   public static boolean await(CountDownLatch latch, Duration maxWait, String action) {
     try {
-      return latch.await(withinDeadline(nanos(maxWait)), TimeUnit.NANOSECONDS);
+      long nanos = withinDeadline(nanos(maxWait));
+      return Blocking.managed(() -> latch.await(nanos, TimeUnit.NANOSECONDS));
     } catch (InterruptedException e) {
       throw interrupted(action, e);
     }

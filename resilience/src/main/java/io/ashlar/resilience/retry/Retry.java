@@ -9,12 +9,9 @@ import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,7 +50,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Waiting.</b> The retry gives up if its next wait would end after {@link
  * RetryBuilder#maxElapsed} or after the caller's {@link Deadline}. An interrupt ends a wait: the
- * caller gets the outcome of the last attempt, and the interrupt flag stays set.
+ * caller gets the outcome of the last attempt, and the interrupt flag stays set. A blocking call
+ * closes a discarded {@link AutoCloseable} result before it waits, so the caller gets a {@link
+ * CallAbandonedException} instead of such a result.
  *
  * <p><b>Asynchronous calls.</b> All attempts start in the caller's context. When the caller
  * completes the future itself, no retry begins.
@@ -156,29 +155,23 @@ public final class Retry implements Guard {
   /** Makes the attempts after a first one that has failed, and returns the outcome of the call. */
   private <T extends @Nullable Object> AttemptResult<T> retryAfterFirstAttempt(
       Call<T, ?> call, long startNanos, AttemptResult<T> first) {
-    // A later attempt may return the same object, so none is closed before the outcome is known.
-    Set<AutoCloseable> discarded = Collections.newSetFromMap(new IdentityHashMap<>(2));
-    AttemptResult<T> outcome = retry(call, startNanos, first, discarded);
-    discarded.remove(outcome.result());
-    discarded.forEach(failedCallbacks::discard);
-    return outcome;
-  }
 
-  private <T extends @Nullable Object> AttemptResult<T> retry(
-      Call<T, ?> call, long startNanos, AttemptResult<T> first, Set<AutoCloseable> discarded) {
     AttemptResult<T> last = first;
     AttemptResult<T> executed = null;
     long delay = 0;
     for (int attempt = 1; ; attempt++) {
-      delay = backOff(attempt, delay, startNanos, last);
+      CallContext context = CallContext.current();
+      delay = nextDelay(attempt, delay, startNanos, last, context, context.earliest());
       if (delay == GIVES_UP) {
         return giveUp(attempt, last.after(executed));
       }
-      if (last.result() instanceof AutoCloseable resource) {
-        discarded.add(resource);
+      // The next attempt, or another caller, may need what the result holds, such as a connection.
+      failedCallbacks.discard(last.result());
+      if (!tryWait(delay)) {
+        return giveUp(attempt, last.afterInterruptedWait(executed));
       }
       executed = last.maybeExecuted() ? last : executed;
-      CallContext.current().forNextAttempt().enter(); // call() restores the caller's context
+      context.forNextAttempt().enter(); // call() restores the caller's context
       last = attempt(call);
       if (tryFinish(last.result(), last.failure(), /* isRetry= */ true)) {
         return last.failure() == null ? last : giveUp(attempt + 1, last.after(executed));
@@ -237,6 +230,13 @@ public final class Retry implements Guard {
       return executed;
     }
 
+    /** Returns the outcome of a call whose wait after this attempt was interrupted. */
+    AttemptResult<T> afterInterruptedWait(@Nullable AttemptResult<T> executed) {
+      return result instanceof AutoCloseable
+          ? new AttemptResult<>(null, Calls.interrupted(new InterruptedException()))
+          : after(executed);
+    }
+
     @SuppressWarnings("NullAway") // a result is null only where T allows it
     private <X extends Exception> T get() throws X {
       if (failure != null) {
@@ -244,15 +244,6 @@ public final class Retry implements Guard {
       }
       return result;
     }
-  }
-
-  /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
-  private long backOff(
-      int attempt, long previousDelayNanos, long startNanos, AttemptResult<?> last) {
-    CallContext context = CallContext.current();
-    long delay =
-        nextDelay(attempt, previousDelayNanos, startNanos, last, context, context.earliest());
-    return delay != GIVES_UP && tryWait(delay) ? delay : GIVES_UP;
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */

@@ -165,8 +165,8 @@ public final class RetryBuilder {
 
   /**
    * Sets which results are worth another attempt. Default: none. Replaced results go to {@link
-   * #onRetry}. When a blocking call ends, those that are {@link AutoCloseable} are closed, except
-   * for the object that the call returns. Asynchronous results may be shared, so they stay open.
+   * #onRetry}. A blocking call then closes those that are {@link AutoCloseable}, before it waits,
+   * so each attempt must return a new one. Asynchronous results may be shared, so they stay open.
    *
    * @param predicate returns true for such results and accepts null if a call returns it; if it
    *     throws, the call is not retried

@@ -16,6 +16,7 @@ import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.ExpiredLimits;
 import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Objects;
@@ -51,6 +52,11 @@ import org.slf4j.LoggerFactory;
  * calls there are, put a {@code Bulkhead} inside the limiter, or both in a pipeline. The late
  * result of a blocking call is closed if it is {@link AutoCloseable}. That of an asynchronous call
  * may be shared, so it stays open.
+ *
+ * <p><b>A Spring transaction stays in the caller's thread.</b> If the caller is in one that is not
+ * read-only, the call fails when it uses a resource of that transaction, because its writes would
+ * survive a rollback. Use {@link TimeLimiterBuilder#inCallerThread} to take part in the
+ * transaction, or {@code REQUIRES_NEW} for an independent one.
  *
  * <p><b>The limit is the call's {@link Deadline}</b> while the call runs. Asynchronous work that
  * the call starts begins no retry or hedge once the limit expires, and goes on without a limit if
@@ -140,7 +146,7 @@ public final class TimeLimiter implements Guard {
     long nanos = Waits.withinDeadline(limitNanos);
     return executor == null
         ? limited.callInline(call, nanos)
-        : limited.callInWorker(call, nanos, executor);
+        : limited.callInWorker(TransactionFence.around(call, name), nanos, executor);
   }
 
   @Override
@@ -248,14 +254,26 @@ public final class TimeLimiter implements Guard {
                 }
                 return carried.call(() -> Calls.make(call));
               });
+      // The JDK never preempts a virtual thread. While the call computes, a virtual caller may
+      // therefore get no processor on which to send the interrupt.
+      Future<?> timer =
+          Thread.currentThread().isVirtual()
+              ? scheduler.schedule(
+                  () -> stopWorker(task, claimed, nanos), nanos, TimeUnit.NANOSECONDS)
+              : null;
       callerContext.enterQueue();
       try {
         workers.execute(task);
-        return task.take(nanos);
+        T result = task.take(nanos);
+        if (!attempt.end()) { // The timer has stopped the call just as it returned.
+          failedCloses.discard(result);
+          throw attempt.reason();
+        }
+        return result;
       } catch (RejectedExecutionException full) {
         throw new CallRejectedException(
             name, "the executor of time limiter " + name + " is full", 0);
-      } catch (TimeoutException e) {
+      } catch (TimeoutException | CancellationException e) {
         if (tryClaim(claimed)) {
           throw notBegun(nanos);
         }
@@ -267,15 +285,27 @@ public final class TimeLimiter implements Guard {
         throw reason;
       } catch (ExecutionException e) {
         Throwable failure = Objects.requireNonNull(e.getCause());
-        throw Calls.<X>rethrow(
-            isExpiry(failure) && expire(nanos)
-                ? reasonWith(failure)
-                : ExpiredLimits.abandonedIfCutShort(failure, callerContext));
+        if (isExpiry(failure)) {
+          expire(nanos);
+          throw reasonWith(failure);
+        }
+        throw Calls.<X>rethrow(ExpiredLimits.abandonedIfCutShort(failure, callerContext));
       } finally {
+        if (timer != null) {
+          timer.cancel(false);
+        }
         tryClaim(claimed);
         attempt.end();
         task.abandon();
       }
+    }
+
+    /** Interrupts a call at its limit, or keeps it from beginning, on behalf of its caller. */
+    private void stopWorker(Future<?> task, AtomicBoolean claimed, long nanos) {
+      if (claimed.get() && !task.isDone()) {
+        expire(nanos);
+      }
+      task.cancel(true);
     }
 
     /** Ends the wait for a worker. Returns false if the other thread has already ended it. */
@@ -338,7 +368,7 @@ public final class TimeLimiter implements Guard {
       if (attempt.end()) {
         return true;
       }
-      interruptSent.join();
+      Blocking.join(interruptSent);
       Thread.interrupted();
       if (wasInterrupted || attempt.isInterruptedFromOutside()) {
         Thread.currentThread().interrupt();

@@ -63,8 +63,9 @@ public final class TimeLimiterBuilder {
   }
 
   /**
-   * Sets the scheduler that times asynchronous calls. Default: a daemon thread that all limiters
-   * share. The scheduler is never shut down by this library.
+   * Sets the scheduler that times asynchronous calls, and the blocking calls that cannot time
+   * themselves: those of virtual threads, and those in the caller's thread. Default: a daemon
+   * thread that all limiters share. The scheduler is never shut down by this library.
    *
    * @param scheduler runs tasks after a delay; code that depends on a timeout runs in its threads
    * @return this builder

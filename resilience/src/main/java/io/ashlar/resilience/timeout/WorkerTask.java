@@ -2,10 +2,10 @@ package io.ashlar.resilience.timeout;
 
 import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.SharedThreads;
+import io.ashlar.resilience.concurrent.Blocking;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class WorkerTask<T extends @Nullable Object> extends FutureTask<T> {
 
   /** Waits for the result, which then belongs to the caller. */
   T take(long nanos) throws InterruptedException, ExecutionException, TimeoutException {
-    T value = get(nanos, TimeUnit.NANOSECONDS);
+    T value = Blocking.get(this, nanos);
     isTaken = true;
     return value;
   }

@@ -74,4 +74,24 @@ class CallbackExecutorTest {
     assertThat(CompletableFuture.supplyAsync(Thread::currentThread, callbacks))
         .isCompletedWithValue(Thread.currentThread());
   }
+
+  @Test
+  void addedCallbacksRunInOneBatchAfterAWakeUp() {
+    List<Runnable> tasks = new ArrayList<>();
+    List<String> events = new ArrayList<>();
+    CallbackExecutor callbacks =
+        new CallbackExecutor(tasks::add, () -> events.add("after the batch"));
+
+    callbacks.add(() -> events.add("first"));
+    callbacks.add(() -> events.add("in a callback: " + callbacks.isInCallback()));
+    assertThat(tasks).isEmpty();
+    callbacks.wake();
+    callbacks.replaceWorker(); // A worker that is still starting is never replaced.
+    assertThat(callbacks.isIdle()).isFalse();
+    tasks.forEach(Runnable::run);
+
+    assertThat(events).containsExactly("first", "in a callback: true", "after the batch");
+    assertThat(callbacks.isIdle()).isTrue();
+    assertThat(callbacks.isInCallback()).isFalse();
+  }
 }

@@ -46,7 +46,7 @@ class RetryTest {
   }
 
   @Test
-  void closesEachDiscardedResultOnceAfterOnRetryButNeverTheReturnedOne() {
+  void closesEachDiscardedResultAfterOnRetryAndBeforeTheWait() {
     List<String> events = new ArrayList<>();
     AutoCloseable returned = () -> events.add("closed the returned one");
     AutoCloseable discarded =
@@ -54,12 +54,12 @@ class RetryTest {
           events.add("closed");
           throw new IOException("a failure to close does not reach the caller");
         };
-    Iterator<AutoCloseable> results = List.of(returned, discarded, discarded, returned).iterator();
+    Iterator<AutoCloseable> results = List.of(discarded, discarded, returned).iterator();
     Retry retry =
         builder()
-            .maxAttempts(4)
             .retryIfResult(result -> true)
             .onRetry(event -> events.add("retry"))
+            .park(nanos -> events.add("wait"))
             .build();
 
     try (LogCapture log = LogCapture.of(Retry.class).level(Level.WARN).quiet()) {
@@ -67,7 +67,23 @@ class RetryTest {
       log.awaitMessage("could not be closed");
     }
 
-    assertThat(events).containsExactly("retry", "retry", "retry", "closed");
+    assertThat(events).containsExactly("retry", "closed", "wait", "retry", "closed", "wait");
+  }
+
+  @Test
+  void interruptedWaitDoesNotReturnTheClosedResult() {
+    AtomicInteger closes = new AtomicInteger();
+    AutoCloseable response = closes::incrementAndGet;
+    Retry retry =
+        builder()
+            .retryIfResult(result -> true)
+            .park(nanos -> Thread.currentThread().interrupt())
+            .build();
+
+    assertThatThrownBy(() -> retry.call(() -> response)).isInstanceOf(CallAbandonedException.class);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(closes).hasValue(1);
   }
 
   @Test

@@ -238,7 +238,7 @@ public final class RedisLimiter {
     QueuedFuture<T> future = new QueuedFuture<>(call);
     CompletableFuture<Long> response = requestAsync(key);
     if (response.isDone()) {
-      admit(future, response.join());
+      admit(future, response.resultNow());
     } else {
       var _ =
           response.thenAcceptAsync(waitNanos -> admit(future, waitNanos), SharedThreads.WORKERS);

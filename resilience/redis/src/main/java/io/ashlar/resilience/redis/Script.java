@@ -2,7 +2,8 @@ package io.ashlar.resilience.redis;
 
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.SharedThreads;
-import io.lettuce.core.LettuceFutures;
+import io.ashlar.resilience.concurrent.Blocking;
+import io.lettuce.core.RedisCommandInterruptedException;
 import io.lettuce.core.RedisCommandTimeoutException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisFuture;
@@ -15,9 +16,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,8 +111,21 @@ final class Script {
   }
 
   private static long await(RedisFuture<Long> response, long endNanos) {
-    long leftNanos = Math.max(1, endNanos - System.nanoTime()); // Lettuce reads 0 as no limit.
-    return LettuceFutures.awaitOrCancel(response, leftNanos, TimeUnit.NANOSECONDS);
+    try {
+      return Blocking.get(response, endNanos - System.nanoTime());
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RedisException failure
+          ? failure
+          : new RedisException(e.getCause());
+    } catch (TimeoutException e) {
+      response.cancel(true); // Otherwise the client would send it after it has reconnected.
+      throw new RedisCommandTimeoutException("no response in time");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new RedisCommandInterruptedException(e);
+    } catch (CancellationException e) {
+      throw new RedisException("the connection was reset", e);
+    }
   }
 
   /** Returns {@code maxWait} after checking that it is from 1 millisecond to 1 minute. */

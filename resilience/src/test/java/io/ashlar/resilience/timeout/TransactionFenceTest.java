@@ -1,0 +1,182 @@
+package io.ashlar.resilience.timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+
+import io.ashlar.conventions.LogCapture;
+import io.ashlar.resilience.Action;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceConfiguration;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A call in the limiter's thread never commits beside its caller's Spring transaction. */
+@ParameterizedClass
+@EnumSource(TransactionFenceTest.Technology.class)
+class TransactionFenceTest {
+  enum Technology {
+    JDBC,
+    JPA
+  }
+
+  private static final DriverManagerDataSource DATABASE =
+      new DriverManagerDataSource("jdbc:h2:mem:fence;DB_CLOSE_DELAY=-1");
+  private static final JdbcTemplate JDBC = new JdbcTemplate(DATABASE);
+  private static final EntityManagerFactory ENTITIES =
+      new PersistenceConfiguration("fence")
+          .property("jakarta.persistence.nonJtaDataSource", DATABASE)
+          .createEntityManagerFactory();
+
+  private final ExecutorService worker = Executors.newCachedThreadPool();
+  private final TimeLimiter limiter =
+      TimeLimiter.builder(Duration.ofMinutes(1)).executor(worker).build();
+  private final PlatformTransactionManager manager;
+  private final Consumer<String> execute;
+
+  TransactionFenceTest(Technology technology) {
+    if (technology == Technology.JDBC) {
+      manager = new DataSourceTransactionManager(DATABASE);
+      execute = JDBC::update;
+    } else {
+      JpaTransactionManager jpa = new JpaTransactionManager(ENTITIES);
+      jpa.setDataSource(DATABASE);
+      jpa.setJpaDialect(new HibernateJpaDialect());
+      manager = jpa;
+      EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(ENTITIES);
+      execute = sql -> shared.createNativeQuery(sql).executeUpdate();
+    }
+    JDBC.execute("DROP TABLE IF EXISTS bookings");
+    JDBC.execute("CREATE TABLE bookings (name VARCHAR)");
+  }
+
+  @AfterEach
+  void close() {
+    worker.close();
+  }
+
+  private void book(String name) {
+    execute.accept("INSERT INTO bookings VALUES ('" + name + "')");
+  }
+
+  private static List<String> bookings() {
+    return JDBC.queryForList("SELECT name FROM bookings", String.class);
+  }
+
+  private void inTransaction(int propagation, Runnable work) {
+    new TransactionTemplate(manager, new DefaultTransactionDefinition(propagation))
+        .executeWithoutResult(_ -> work.run());
+  }
+
+  private void bookAndRollBack(Runnable furtherWork) {
+    new TransactionTemplate(manager)
+        .executeWithoutResult(transaction -> {
+          book("debit");
+          furtherWork.run();
+          transaction.setRollbackOnly();
+        });
+  }
+
+  private void assertIsFenced(Action<RuntimeException> call) {
+    try (LogCapture _ = LogCapture.of(TransactionTemplate.class).quiet()) {
+      assertThatThrownBy(() -> bookAndRollBack(() -> limiter.run(call)))
+          .hasMessageContaining("inCallerThread()");
+    }
+    assertThat(bookings()).isEmpty();
+  }
+
+  @Test
+  void writeInTheOtherThreadFails() {
+    assertIsFenced(() -> book("credit"));
+  }
+
+  @Test
+  void plainJdbcFailsUnderEitherTransactionManager() {
+    assertIsFenced(() -> JDBC.update("INSERT INTO bookings VALUES ('credit')"));
+  }
+
+  @Test
+  void transactionalMethodThatWouldJoinTheCallersTransactionFails() {
+    assertIsFenced(() -> inTransaction(PROPAGATION_REQUIRED, () -> book("credit")));
+  }
+
+  @Test
+  void writeUnderASecondLimiterFails() {
+    assertIsFenced(() -> limiter.run(() -> book("credit")));
+  }
+
+  @Test
+  void callThatUsesNoResourceWorksAndLeavesNoFenceBehind() throws Exception {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      TimeLimiter single = TimeLimiter.builder(Duration.ofMinutes(1)).executor(thread).build();
+
+      bookAndRollBack(
+          () -> assertThat(single.<Integer, RuntimeException>call(() -> 7)).isEqualTo(7));
+
+      assertThat(thread.submit(TransactionSynchronizationManager::getResourceMap).get()).isEmpty();
+    }
+  }
+
+  @Test
+  void transactionThatTheCallBeginsItselfCommitsIndependently() {
+    limiter.run(() -> inTransaction(PROPAGATION_REQUIRED, () -> book("alone")));
+    bookAndRollBack(
+        () -> limiter.run(() -> inTransaction(PROPAGATION_REQUIRES_NEW, () -> book("audit"))));
+
+    assertThat(bookings()).containsExactlyInAnyOrder("alone", "audit");
+  }
+
+  @Test
+  void readOnlyTransactionIsNotFenced() {
+    TransactionTemplate readOnly = new TransactionTemplate(manager);
+    readOnly.setReadOnly(true);
+
+    List<String> found = readOnly.execute(_ -> limiter.call(TransactionFenceTest::bookings));
+
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void callInTheCallersThreadTakesPartInTheTransaction() {
+    TimeLimiter inline = TimeLimiter.builder(Duration.ofMinutes(1)).inCallerThread().build();
+    TimeLimiter direct = TimeLimiter.builder(Duration.ofMinutes(1)).executor(Runnable::run).build();
+
+    bookAndRollBack(() -> {
+      inline.run(() -> book("credit"));
+      direct.run(() -> book("fee"));
+      assertThat(bookings()).hasSize(3);
+    });
+
+    assertThat(bookings()).isEmpty();
+  }
+
+  @Test
+  void resourceOfAnyOtherKindIsFenced() {
+    TransactionSynchronizationManager.bindResource("broker", new ResourceHolderSupport() {});
+    try {
+      assertIsFenced(() -> TransactionSynchronizationManager.getResource("broker"));
+    } finally {
+      TransactionSynchronizationManager.unbindResource("broker");
+    }
+  }
+}
