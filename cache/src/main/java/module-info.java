@@ -15,4 +15,7 @@ module io.ashlar.cache {
   exports io.ashlar.cache;
   exports io.ashlar.cache.policy;
   exports io.ashlar.cache.protection;
+  exports io.ashlar.cache.concurrent to
+      io.ashlar.cache.jcache,
+      io.ashlar.cache.redis;
 }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +48,11 @@ final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
   BoundedCache(CacheBuilder<K, V> options, @Nullable CacheLoader<? super K, V> loader) {
     this.loader = loader;
     name = options.name;
-    store = new EntryStore<>(options.storeOptions());
+    Executor executor = options.newExecutor();
+    store = new EntryStore<>(options.storeOptions(executor));
     reader = store.reader();
     claims = new Claims<>(store);
-    loads = new LoadCoordinator<>(name, store, claims, requests, options.ticker, options.executor);
+    loads = new LoadCoordinator<>(name, store, claims, requests, options.ticker, executor);
     writes = new WriteCoordinator<>(store, claims);
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.concurrent.BackgroundTasks;
 import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.expiry.Jitter;
 import io.ashlar.cache.policy.PolicyFactory;
@@ -48,11 +49,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   private @Nullable Duration expireAfterAccess;
   private @Nullable Duration refreshAfterWrite;
 
-  /**
-   * Uses the pool without referencing it, so that tools that measure a cache's memory do not
-   * include the pool.
-   */
-  Executor executor = DefaultExecutor.INSTANCE;
+  private @Nullable Executor executor;
 
   private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToLive;
   private @Nullable TimeToLive<? super K, ? super @NonNull V> timeToRefresh;
@@ -286,9 +283,9 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
 
   /**
    * Sets the executor that refreshes values, takes over cancelled asynchronous loads, and reports
-   * removals if the {@link RemovalListener} falls behind. Default: daemon threads that all caches
-   * share, one per processor but at least 16, with the caller's context class loader. It must run
-   * each task or reject it with an exception. The cache never shuts the executor down.
+   * removals if the {@link RemovalListener} falls behind. Default: daemon threads with the caller's
+   * context class loader, of which each cache uses up to one per processor, but at least 16. It
+   * must run each task or reject it with an exception. The cache never shuts the executor down.
    *
    * @param executor runs these tasks. If it runs them in the calling thread, a {@code getAll}
    *     refreshes its stale keys before it loads its absent ones, and listeners must not request
@@ -428,8 +425,13 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
     }
   }
 
+  /** Returns the executor of a new cache. */
+  Executor newExecutor() {
+    return executor != null ? executor : new BackgroundTasks();
+  }
+
   /** Returns the options of a new cache's entries. */
-  StoreOptions<K, @NonNull V> storeOptions() {
+  StoreOptions<K, @NonNull V> storeOptions(Executor tasks) {
     return new StoreOptions<>(
         name,
         weigher == null ? maximumSize : maximumWeight,
@@ -440,9 +442,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
         lifetimes(),
         scheduler,
         new RemovalRecorder<>(
-            removalListener == null
-                ? null
-                : new RemovalDispatcher<>(name, removalListener, executor),
+            removalListener == null ? null : new RemovalDispatcher<>(name, removalListener, tasks),
             evictionListener == null ? null : new EvictionDispatcher<>(name, evictionListener),
             weakKeys));
   }

@@ -3,6 +3,7 @@ package io.ashlar.cache.load;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.cache.RemovalCause;
+import io.ashlar.cache.concurrent.Blocking;
 import io.ashlar.cache.store.PreparedValue;
 import io.ashlar.cache.table.Entry;
 import java.util.Collections;
@@ -253,7 +254,7 @@ final class Claim<K, V> implements Ticket<K, V> {
   void await() throws InterruptedException {
     WaitsForGraph.addEdge(() -> this);
     try {
-      Objects.requireNonNull(latch).await();
+      Blocking.await(Objects.requireNonNull(latch));
     } finally {
       WaitsForGraph.removeEdge();
     }

@@ -92,7 +92,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     tickets.forEach((key, ticket) -> values.put(key, joinOrTakeOver(ticket, key, loader, caller)));
     return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> {
-          values.forEach((key, value) -> found.compute(key, (same, none) -> value.join()));
+          values.forEach((key, value) -> found.compute(key, (same, none) -> value.resultNow()));
           return found;
         });
   }

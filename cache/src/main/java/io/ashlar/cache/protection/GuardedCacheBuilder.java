@@ -164,8 +164,8 @@ public final class GuardedCacheBuilder<K> {
   }
 
   /**
-   * Sets the executor for background loads. Default: daemon threads that all caches share, one per
-   * processor but at least 16, with the caller's context class loader.
+   * Sets the executor for background loads. Default: daemon threads with the caller's context class
+   * loader, of which each cache uses up to one per processor, but at least 16.
    *
    * @param executor runs each load or rejects it with an exception; may run it in the calling
    *     thread, which then waits

@@ -2,6 +2,7 @@ package io.ashlar.cache.jcache;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.ashlar.cache.concurrent.BackgroundTasks;
 import io.ashlar.cache.jcache.ProcessedEntry.Change;
 import java.util.Arrays;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.cache.Cache;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * which calls the writer first, then changes the entry, and updates the statistics last.
  */
 final class JCache<K, V> implements Cache<K, V> {
+  private final Executor backgroundLoads = new BackgroundTasks();
   private final JCacheManager manager;
   private final String name;
   private final Settings<K, V> settings;
@@ -142,7 +145,7 @@ final class JCache<K, V> implements Cache<K, V> {
     beginAll(keys);
     // The caller may change its keys while the load runs.
     Set<K> keysToLoad = keys.stream().<K>map(slots::copy).collect(toCollection(HashSet::new));
-    BackgroundLoads.execute(() -> {
+    backgroundLoads.execute(() -> {
       try {
         if (!replaceExisting) {
           keysToLoad.removeIf(this::containsKey);

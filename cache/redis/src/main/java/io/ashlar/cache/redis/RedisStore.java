@@ -2,6 +2,7 @@ package io.ashlar.cache.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.cache.concurrent.Blocking;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyScanArgs;
 import io.lettuce.core.KeyScanCursor;
@@ -26,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,15 +127,21 @@ public final class RedisStore extends RemoteStore {
           states.close();
           routes.stop();
           scheduler.shutdownNow();
-          client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
+          Blocking.awaitUninterruptibly(
+              Blocking.completionOf(client.shutdownAsync(0, 2, TimeUnit.SECONDS)));
         };
     awaitFirstAttempt();
   }
 
   private void awaitFirstAttempt() {
     try {
-      routes.open().toCompletableFuture().get(CONNECT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException e) {
+      Blocking.get(
+          routes
+              .open()
+              .toCompletableFuture()
+              .copy()
+              .orTimeout(CONNECT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (ExecutionException e) {
       LOG.warn("Redis is not reachable yet, retrying: {}", String.valueOf(e.getCause()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -55,7 +55,7 @@ final class SentinelWatch {
     }
     // After a change, this watch chooses its Sentinel again, as the new connection does. Two
     // Sentinels that disagree would otherwise cause one reconnect after another.
-    if (connection == null || !poll.join()) {
+    if (connection == null || !poll.resultNow()) {
       if (connection != null) {
         Object _ = connection.thenCompose(StatefulRedisSentinelConnection::closeAsync);
       }

@@ -5,6 +5,7 @@ import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.MinimalCache;
+import io.ashlar.cache.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -567,7 +568,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
 
   private static <T extends @Nullable Object> T await(CompletableFuture<T> stage) {
     try {
-      return stage.get();
+      return Blocking.get(stage);
     } catch (ExecutionException e) {
       throw new RemoteStoreException(Objects.requireNonNullElse(e.getCause(), e));
     } catch (InterruptedException e) {
