@@ -4,6 +4,7 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.bulkhead.Criticality;
+import io.ashlar.resilience.call.CallLocals;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -34,7 +35,7 @@ public final class Metadata {
   private static final String CRITICALITY = "criticality";
   private static final Criticality[] CLASSES = Criticality.values();
   private static final Metadata EMPTY = new Metadata(Map.of());
-  private static final ThreadLocal<@Nullable Metadata> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Metadata> CURRENT = CallLocals.create();
 
   private final Map<String, String> entries;
 
@@ -165,7 +166,7 @@ public final class Metadata {
 
   /**
    * Runs the given code, and attaches this metadata to the remote calls that it starts on the
-   * current thread.
+   * current thread. Like a deadline, it follows a call that a guard moves to another thread.
    *
    * <pre>{@code
    * Item item = Metadata.empty().with("tenant", "acme").call(() -> stock.take("nut", 2));

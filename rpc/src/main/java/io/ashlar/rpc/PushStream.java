@@ -19,7 +19,9 @@ import io.ashlar.rpc.stream.PushQueue;
  * fails:
  *
  * <ul>
- *   <li>with {@link StatusCode#ABORTED} after the buffered events, if an event did not fit;
+ *   <li>with {@link StatusCode#ABORTED} after the buffered events, if the capacity was exceeded;
+ *   <li>with {@link StatusCode#RESOURCE_EXHAUSTED} if an event can never fit the server's memory
+ *       budget. An event that only has to wait for that memory does so;
  *   <li>with {@link StatusCode#UNAVAILABLE} as soon as the server begins to close, unless the
  *       stream was {@linkplain #complete completed} before;
  *   <li>with {@link StatusCode#DEADLINE_EXCEEDED} if it is quiet for the client's {@link

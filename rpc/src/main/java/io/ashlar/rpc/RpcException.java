@@ -7,6 +7,7 @@ import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.HeldBackException;
 import io.ashlar.rpc.wire.StatusCodes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -277,6 +278,9 @@ public final class RpcException extends ResilienceException {
   }
 
   private Outcome serverOutcome() {
+    if (getCause() instanceof HeldBackException) {
+      return Outcome.NONE;
+    }
     return retryAfter().isPresent() ? Outcome.SUCCESS : StatusCodes.outcomeOf(code);
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.rpc.call;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.resilience.call.CallLocals;
 import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * criticality, and are cancelled with it.
  */
 public abstract class CallScope extends DeadlineWheel.Timer implements IncomingCall {
-  private static final ThreadLocal<@Nullable CallScope> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable CallScope> CURRENT = CallLocals.create();
   private static final Logger LOG = LoggerFactory.getLogger(CallScope.class);
 
   private volatile boolean isAbandoned;

@@ -119,6 +119,9 @@ public record Failure(
 
   /** Returns what this failure says about the server. One that enforces a rate limit is working. */
   public Outcome outcome() {
+    if (cause instanceof HeldBackException) {
+      return Outcome.NONE;
+    }
     return isRateLimit() ? Outcome.SUCCESS : StatusCodes.outcomeOf(code);
   }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
@@ -135,7 +136,7 @@ final class Attempts {
     try {
       // Wait slightly beyond the deadline, so that the last attempt can report its own, more
       // specific failure.
-      Object result = response.get(template.nanosLeft() + GRACE_NANOS, TimeUnit.NANOSECONDS);
+      Object result = Blocking.get(response, template.nanosLeft() + GRACE_NANOS);
       return ((Supplier<?>) Objects.requireNonNull(result)).get();
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());

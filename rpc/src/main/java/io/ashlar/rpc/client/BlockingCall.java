@@ -2,13 +2,12 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.Failure;
 import java.util.Objects;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A call whose thread waits. The thread decodes the result itself, so that the connection's thread
  * has to do no more than wake it.
  */
-final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlocker {
+final class BlockingCall extends ClientCall {
   private final Thread caller = Thread.currentThread();
   private @Nullable ByteInput result;
   private @Nullable Failure failure;
@@ -62,11 +61,13 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
    */
   @Nullable Object await() throws Throwable {
     while (!done) {
-      try {
-        awaitInAnyPool();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+      long left = nanosLeft();
+      if (left <= 0) {
+        abandon(timeOut());
+      } else if (Thread.currentThread().isInterrupted()) {
         abandon(Failure.INTERRUPTED);
+      } else {
+        Blocking.parkNanos(this, left);
       }
     }
     Object value;
@@ -81,37 +82,5 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
     }
     notifyInterceptors(null);
     return value;
-  }
-
-  /**
-   * Blocks so that a {@link ForkJoinPool} can start a spare thread meanwhile. If the pool is at its
-   * thread limit, blocks without a spare.
-   */
-  private void awaitInAnyPool() throws InterruptedException {
-    try {
-      ForkJoinPool.managedBlock(this);
-    } catch (RejectedExecutionException e) {
-      while (!done) {
-        block();
-      }
-    }
-  }
-
-  @Override
-  public boolean isReleasable() {
-    return done;
-  }
-
-  @Override
-  public boolean block() throws InterruptedException {
-    long left = nanosLeft();
-    if (left <= 0) {
-      abandon(timeOut());
-    } else if (Thread.currentThread().isInterrupted()) {
-      throw new InterruptedException();
-    } else {
-      LockSupport.parkNanos(this, left);
-    }
-    return done;
   }
 }

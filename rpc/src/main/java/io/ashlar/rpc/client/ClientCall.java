@@ -15,6 +15,7 @@ import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.HeldBackException;
 import io.ashlar.rpc.stream.Duplex;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -41,6 +42,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each change of state is atomic. So a caller that ends an unsent attempt knows that no
  * connection will send it, and can report it as not executed.
+ *
+ * <p><b>A wait in the client says nothing about the server.</b> A call is <em>held back</em> while
+ * it waits behind other calls of its connection, and remains so if it is sent with less than half
+ * of its time. Its timeout then counts toward no breaker and no ejection, just like a wait for a
+ * bulkhead in a pipeline. A server that hangs is still noticed: a call that is sent counts if the
+ * server has responded to nothing since that call began.
  */
 abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child {
   /**
@@ -101,8 +108,17 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The handler that makes this call, or null. Cancelling the handler cancels the call. */
   private final @Nullable CallScope parent;
 
-  /** The caller's time limit, whose expiry must not be retried once this call is sent; or null. */
-  private final io.ashlar.resilience.call.@Nullable Attempt enclosingLimit;
+  /** The context of the caller, whose time limits learn about a request and about a wait. */
+  private final CallContext context;
+
+  /** Whether this attempt, or the first one, has ever waited behind other calls. */
+  private volatile boolean wasQueued;
+
+  /** Whether the server had responded to other calls between this call's start and its sending. */
+  private volatile boolean isServerResponding;
+
+  /** Written under this call's lock, until the call ends. */
+  private volatile boolean isHeldBack;
 
   /** This attempt as its interceptors have seen it, or null. */
   private @Nullable InterceptedCall intercepted;
@@ -148,7 +164,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.attempt = 1;
     this.tried = null;
     this.parent = parent;
-    this.enclosingLimit = method.isIdempotent() ? null : CallContext.current().attempt();
+    this.context = CallContext.current();
   }
 
   /** Creates another attempt of a call, with the same deadline. */
@@ -163,7 +179,8 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.attempt = intercepted.attempt();
     this.tried = tried;
     this.parent = first.parent;
-    this.enclosingLimit = first.enclosingLimit;
+    this.context = first.context;
+    this.wasQueued = first.wasQueued;
     this.intercepted = intercepted;
   }
 
@@ -265,11 +282,68 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
             attempt,
             elapsed,
             messages);
+    Failure excused = excuseIfQueued(failure);
     Failure explained =
-        isDueToInheritedDeadline(failure)
-            ? failure.withCause(new CancellationException("the caller's deadline has passed"))
-            : failure;
+        isDueToInheritedDeadline(excused)
+            ? excused.withCause(new CancellationException("the caller's deadline has passed"))
+            : excused;
     return new RpcException(explained, last, stackTrace);
+  }
+
+  /** Marks a failure that the wait in this client has caused. */
+  private Failure excuseIfQueued(Failure failure) {
+    if (!wasQueued || failure.cause() != null) {
+      return failure;
+    }
+    // A queued call takes the place of one that has just timed out, whose handler may still run.
+    boolean wasTooEarly =
+        failure.code() == StatusCode.RESOURCE_EXHAUSTED
+            && !failure.maybeExecuted()
+            && isServerResponding;
+    return wasTooEarly || (isHeldBack && failure.code() == StatusCode.DEADLINE_EXCEEDED)
+        ? failure.withCause(new HeldBackException())
+        : failure;
+  }
+
+  /** Records that the call waits behind other calls. Called by the connection's thread. */
+  final void onQueued() {
+    wasQueued = true;
+    setHeldBack(true);
+  }
+
+  /**
+   * Decides whether a call that is about to be written has a fair chance. Called by the
+   * connection's thread.
+   *
+   * @param lastResponseNanos when the server last responded to any call of the connection
+   */
+  final void onSending(long now, long lastResponseNanos) {
+    if (wasQueued) {
+      isServerResponding = lastResponseNanos - firstStartNanos() > 0;
+      setHeldBack(isServerResponding && now - firstStartNanos() > deadlineNanos - now);
+    }
+  }
+
+  /** Also tells the caller's time limits, which may report the timeout before this call does. */
+  private synchronized void setHeldBack(boolean value) {
+    if (value == isHeldBack || hasEnded()) {
+      return;
+    }
+    isHeldBack = value;
+    if (value) {
+      context.beginWait();
+    } else {
+      context.endWait();
+    }
+  }
+
+  /**
+   * Called once, after the call has ended. The lock waits for a concurrent {@link #setHeldBack}.
+   */
+  private synchronized void endWait() {
+    if (isHeldBack) {
+      context.endWait();
+    }
   }
 
   private long firstStartNanos() {
@@ -338,7 +412,8 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Marks the call as sent. Returns false if it has ended, and so must not be written. */
   final boolean tryMarkSent() {
-    if (enclosingLimit != null && !hasEnded()) {
+    var enclosingLimit = context.attempt();
+    if (enclosingLimit != null && !method.isIdempotent() && !hasEnded()) {
       enclosingLimit.forbidRetry();
     }
     return STATE.compareAndSet(this, State.UNSENT, State.SENT);
@@ -366,7 +441,10 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   private State end(@Nullable Failure failure, long now) {
     State previous = (State) STATE.getAndSet(this, State.ENDED);
     if (previous != State.ENDED) {
-      closeLease(failure == null ? Outcome.SUCCESS : failure.outcome());
+      if (wasQueued) {
+        endWait();
+      }
+      closeLease(failure == null ? Outcome.SUCCESS : excuseIfQueued(failure).outcome());
       method
           .stats()
           .add(failure, now - startNanos, intercepted == null ? null : intercepted.spanExecutor());
@@ -384,7 +462,8 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** Ends the call with a failure that the server has sent. */
   final void onErrorReply(Failure failure, long now) {
     // A request that makes each handler throw must not get all servers ejected.
-    Outcome outcome = failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : failure.outcome();
+    Outcome outcome =
+        failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : excuseIfQueued(failure).outcome();
     Objects.requireNonNull(lease).closeWithErrorReply(outcome);
     onFailure(failure, now);
   }

@@ -112,6 +112,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private long lastReadNanos;
 
+  /** When the server last responded to a call, other than to say that it cannot serve it. */
+  private long lastResponseNanos;
+
   /** When the outstanding ping was sent, or {@link #NO_PING}. */
   private long pingNanos = NO_PING;
 
@@ -133,6 +136,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     this.settings = settings;
     this.wheel = new DeadlineWheel(connection.executor(), settings.ticker());
     this.createdNanos = now;
+    this.lastResponseNanos = now;
   }
 
   @Override
@@ -269,7 +273,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       if (isRetired() || (waiting.isEmpty() && tryPrepareTransmit())) {
         dispatch(call);
       } else {
-
+        if (streams.size() > streamingCalls) {
+          call.onQueued(); // The calls in flight will show whether the server works.
+        }
         waiting.add(call);
       }
     }
@@ -337,7 +343,6 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   @Override
   protected void transmit(ClientCall call) {
-
     long left = call.deadlineNanos() - now;
     if (call.hasEnded() || left <= 0) {
       wheel.remove(call);
@@ -358,9 +363,10 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       return;
     }
     if (maybePostpone(call, call.length())) {
-
+      call.onQueued();
       return;
     }
+    call.onSending(now, lastResponseNanos);
     if (!call.tryMarkSent()) { // Its caller has given up at this very moment.
       wheel.remove(call);
       call.closeLease(Outcome.NONE);
@@ -528,11 +534,15 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (type == FrameLayout.FAILURE) {
       Failure reason = Failure.read(body, (flags & FrameLayout.NOT_EXECUTED) == 0);
       hasImplementedCall |= reason.code() != StatusCode.UNIMPLEMENTED;
+      if (reason.outcome() == Outcome.SUCCESS) {
+        lastResponseNanos = now;
+      }
       streams.remove(stream);
       release(call);
       call.onErrorReply(reason, now);
       return;
     }
+    lastResponseNanos = now;
     streams.remove(stream);
     release(call);
     if (partial == null) {

@@ -5,6 +5,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.ThreadContext;
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.Metadata;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -118,9 +118,7 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
   @Nullable Object await() throws Throwable {
     Deadline deadline = Deadline.current();
     try {
-      return deadline == null
-          ? future.get()
-          : future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+      return deadline == null ? Blocking.get(future) : Blocking.get(future, deadline.leftNanos());
     } catch (ExecutionException e) {
       throw Objects.requireNonNull(e.getCause());
     } catch (TimeoutException e) {

@@ -2,7 +2,13 @@ package io.ashlar.rpc.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.rpc.stream.BufferQuota;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory for everything that a server buffers, in both directions. Thread-safe.
@@ -10,10 +16,30 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A connection may hold half of it, so that one stalled client cannot stop the others. The last
  * eighth is kept for connections that hold little, so that large messages cannot stop small calls.
  * Existing reservations are never revoked: a new reservation that does not fit fails.
+ *
+ * <h2>Pushed events</h2>
+ *
+ * <p>One event may go to thousands of subscriptions, each of which encodes its own copy. An event
+ * therefore leaves a margin for other calls, and waits if it does not fit. Each release reserves
+ * memory for the waiting events on their behalf, in order within a connection, while connections
+ * take turns. An event fails only if it does not fit beside the <em>standing</em> memory, which
+ * open subscriptions hold for as long as they last, because waiting would not help.
+ *
+ * <p>The lock of the budget guards the queues, and is taken before that of a reservation.
  */
 public final class MemoryBudget {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
+  private final AtomicLong standing = new AtomicLong();
+
+  /** The connections with waiting events. */
+  @GuardedBy("this")
+  private final SequencedSet<Account> waitingAccounts = new LinkedHashSet<>();
+
+  /** Written under the lock. */
+  private volatile boolean hasWaitingEvents;
+
+  private record WaitingEvent(long bytes, BufferQuota.Waiter waiter) {}
 
   MemoryBudget(long limit) {
     this.limit = limit;
@@ -28,9 +54,70 @@ public final class MemoryBudget {
     return new Account();
   }
 
+  private synchronized void enqueue(Reservation reservation, WaitingEvent event) {
+    if (!reservation.isClosed()) {
+      reservation.account.waiting.put(reservation, event);
+      waitingAccounts.add(reservation.account);
+      hasWaitingEvents = true;
+    }
+  }
+
+  private synchronized void dequeue(Reservation reservation) {
+    Account account = reservation.account;
+    if (account.waiting.remove(reservation) != null && account.waiting.isEmpty()) {
+      waitingAccounts.remove(account);
+      hasWaitingEvents = !waitingAccounts.isEmpty();
+    }
+  }
+
+  /** Decides as many waits as possible. Called after each change that may allow that. */
+  private void serveWaitingEvents() {
+    for (Runnable notification; hasWaitingEvents && (notification = decideNext()) != null; ) {
+      notification.run();
+    }
+  }
+
+  /** Ends one wait and returns the notification of its stream, or null if all must go on. */
+  private synchronized @Nullable Runnable decideNext() {
+    for (Account account : waitingAccounts) {
+      Map.Entry<Reservation, WaitingEvent> oldest = account.waiting.firstEntry();
+      Reservation reservation = oldest.getKey();
+      WaitingEvent event = oldest.getValue();
+      boolean isReserved = reservation.tryAddEvent(event.bytes);
+      if (isReserved || !reservation.canEverFit(event.bytes)) {
+        waitingAccounts.addLast(account);
+        dequeue(reservation);
+        return () -> event.waiter.onDecided(isReserved);
+      }
+      if (account.held.get() + countedPartOf(event.bytes) + margin() <= limit / 2) {
+        // The server is full, not this connection, so the events behind would not fit either. A
+        // release therefore costs a few steps, however many connections wait.
+        break;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * A reservation counts for at most a third of the budget, so that an otherwise idle server can
+   * handle a message that is larger than the budget.
+   */
+  private long countedPartOf(long bytes) {
+    return Math.min(bytes, limit / 3);
+  }
+
+  /** Returns the memory that pushed events leave to other calls. */
+  private long margin() {
+    return limit / 16;
+  }
+
   /** The share of one connection. */
   final class Account {
     private final AtomicLong held = new AtomicLong();
+    private final AtomicLong ownStanding = new AtomicLong();
+
+    /** Guarded by the budget. */
+    private final SequencedMap<Reservation, WaitingEvent> waiting = new LinkedHashMap<>();
 
     Reservation newReservation() {
       return new Reservation(this);
@@ -39,6 +126,15 @@ public final class MemoryBudget {
     /** Returns whether some more bytes would fit now, without reserving them. */
     boolean hasRoomFor(long bytes) {
       return fits(held.get() + bytes, used.get() + bytes);
+    }
+
+    private boolean hasRoomBesideStanding(long bytes) {
+      return fits(ownStanding.get() + bytes, standing.get() + bytes);
+    }
+
+    private void addStanding(long delta) {
+      ownStanding.addAndGet(delta);
+      standing.addAndGet(delta);
     }
 
     private boolean fits(long own, long total) {
@@ -56,6 +152,10 @@ public final class MemoryBudget {
     @GuardedBy("this")
     private long bytes;
 
+    /** The part of this reservation that counts as standing memory. */
+    @GuardedBy("this")
+    private long standingBytes;
+
     @GuardedBy("this")
     private boolean isClosed;
 
@@ -64,9 +164,58 @@ public final class MemoryBudget {
     }
 
     @Override
-    public synchronized boolean tryReserve(long more) {
+    public boolean tryReserve(long more) {
+      boolean isReserved = tryAdd(more, /* margin= */ 0);
+      if (!isReserved) {
+        serveWaitingEvents(); // The attempt held its bytes briefly, and may have kept one waiting.
+      }
+      return isReserved;
+    }
+
+    @Override
+    public void markSubscription() {
+      synchronized (this) {
+        long counted = isClosed ? 0 : countedPartOf(bytes);
+        account.addStanding(counted - standingBytes);
+        standingBytes = counted;
+      }
+      serveWaitingEvents();
+    }
+
+    @Override
+    public boolean tryReserveForEvent(long more) {
+      return tryAddEvent(more); // After a failure, awaitMemory serves the waiting events.
+    }
+
+    @Override
+    public void awaitMemory(long more, Waiter waiter) {
+      enqueue(this, new WaitingEvent(more, waiter));
+      serveWaitingEvents();
+    }
+
+    private synchronized boolean tryAdd(long more, long margin) {
       add(more);
-      return keepIf(account.hasRoomFor(0), more);
+      return keepIf(account.hasRoomFor(margin), more);
+    }
+
+    /** Leaves a margin for other calls, unless the event could then never fit. */
+    private synchronized boolean tryAddEvent(long more) {
+      long margin = margin();
+      return tryAdd(
+          more, account.hasRoomBesideStanding(growthOverStanding(more) + margin) ? margin : 0);
+    }
+
+    private synchronized boolean canEverFit(long more) {
+      return !isClosed && account.hasRoomBesideStanding(growthOverStanding(more));
+    }
+
+    @GuardedBy("this")
+    private long growthOverStanding(long more) {
+      return countedPartOf(standingBytes + more) - standingBytes;
+    }
+
+    private synchronized boolean isClosed() {
+      return isClosed;
     }
 
     /**
@@ -88,22 +237,33 @@ public final class MemoryBudget {
     }
 
     @Override
-    public synchronized void release(long fewer) {
-      add(-fewer);
+    public void release(long fewer) {
+      synchronized (this) {
+        add(-fewer);
+      }
+      serveWaitingEvents();
     }
 
-    /** Releases everything. Further reservations fail. */
-    public synchronized void close() {
-      add(-bytes);
-      isClosed = true;
+    /** Releases everything, and drops a waiting event. Further reservations fail. */
+    public void close() {
+      synchronized (this) {
+        add(-bytes);
+        if (standingBytes > 0) {
+          account.addStanding(-standingBytes);
+          standingBytes = 0;
+        }
+        isClosed = true;
+      }
+      if (hasWaitingEvents) {
+        dequeue(this);
+        serveWaitingEvents();
+      }
     }
 
     @GuardedBy("this")
     private void add(long delta) {
       if (!isClosed) {
-        // A reservation counts for at most a third of the budget, so that an otherwise idle server
-        // can handle a message that is larger than the budget.
-        long counted = Math.min(bytes + delta, limit / 3) - Math.min(bytes, limit / 3);
+        long counted = countedPartOf(bytes + delta) - countedPartOf(bytes);
         bytes += delta;
         account.held.addAndGet(counted);
         used.addAndGet(counted);

@@ -331,7 +331,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     }
     CompletableFuture<?> future = stage.toCompletableFuture();
     if (future.isDone() && !future.isCompletedExceptionally()) {
-      succeed(future.join());
+      succeed(future.resultNow());
       return;
     }
     CompletableFuture<?> callerLeft = new CompletableFuture<>();

@@ -9,6 +9,7 @@ import io.ashlar.network.Listener;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.TcpTransportBuilder;
 import io.ashlar.network.Transport;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
@@ -294,7 +295,8 @@ public final class ServerEngine {
 
   private void awaitEnd() {
     try {
-      if (!drained.await(drainNanos + LAST_BYTES_NANOS, TimeUnit.NANOSECONDS)) {
+      if (!Blocking.managed(
+          () -> drained.await(drainNanos + LAST_BYTES_NANOS, TimeUnit.NANOSECONDS))) {
         closeOwned();
       }
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.ashlar.rpc.stream;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.call.Failure;
 import java.util.NoSuchElementException;
@@ -68,10 +69,8 @@ final class InboundIterator implements CloseableIterator<Object> {
       inbound.cancel(Failure.INTERRUPTED);
     } else if (left <= 0) {
       inbound.cancel(Failure.NO_RESPONSE);
-    } else if (deadline == null) {
-      LockSupport.park(this);
     } else {
-      LockSupport.parkNanos(this, left);
+      Blocking.parkNanos(this, left);
     }
   }
 

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * most one message and no thread. The task that has set {@code pumping} owns the iterator, and
  * closes it at the end or after a cancellation. It is therefore closed exactly once, and never
  * while it is being advanced. Thread-safe.
+ *
+ * <p>A message that does not fit the quota fails its stream, unless it is a pushed event. Such an
+ * event is kept unencoded, because many streams share it, until the quota has reserved its memory.
  */
 public final class Outbound {
   private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
@@ -55,6 +58,34 @@ public final class Outbound {
   private @Nullable ByteOutput scratch;
   private int lastSize;
   private final ByteOutput prefix = new ByteOutput(MAX_LENGTH_BYTES);
+
+  /** The memory that the quota has reserved for the event that is being appended again. */
+  private long prepaidBytes;
+
+  /** Set by the owner of the iterator. */
+  @GuardedBy("this")
+  private @Nullable DeferredEvent deferred;
+
+  /** A pushed event that waits for memory. */
+  private final class DeferredEvent implements BufferQuota.Waiter {
+    final Object event;
+    final long bytes;
+
+    /** Null until the quota has decided. */
+    volatile @Nullable Boolean isReserved;
+
+    DeferredEvent(Object event, long bytes) {
+      this.event = event;
+      this.bytes = bytes;
+    }
+
+    /** Leaves the work to the connection's thread, because the caller may hold another lock. */
+    @Override
+    public void onDecided(boolean reserved) {
+      isReserved = reserved;
+      wake.run();
+    }
+  }
 
   /** The source if it is a push stream, which is advanced only when it need not wait. */
   @GuardedBy("this")
@@ -136,6 +167,9 @@ public final class Outbound {
       return;
     }
     source = iterator;
+    if (queue != null) {
+      quota.markSubscription();
+    }
     synchronized (this) {
       pushed = queue;
       pumping = false;
@@ -146,6 +180,9 @@ public final class Outbound {
   /** Returns whether the iterator must be advanced or closed. */
   @GuardedBy("this")
   private boolean hasWork() {
+    if (deferred != null) {
+      return cancelled || deferred.isReserved != null;
+    }
     return cancelled
         || (encoded < granted
             && encoded - sent < MAX_UNSENT
@@ -175,17 +212,23 @@ public final class Outbound {
     CloseableIterator<?> iterator = Objects.requireNonNull(source);
     for (int i = 0; i < MESSAGES_PER_TASK; i++) {
       boolean isWanted;
+      DeferredEvent due;
       synchronized (this) {
         if (!hasWork()) {
           pumping = false;
           return;
         }
         isWanted = !cancelled;
+        due = deferred;
+        deferred = null;
       }
       Throwable thrown = null;
       try {
-        if (isWanted && iterator.hasNext()) {
-          append(encode(Objects.requireNonNull(iterator.next(), "a message of a stream is null")));
+        if (isWanted && due != null) {
+          sendAgain(due);
+          continue;
+        } else if (isWanted && iterator.hasNext()) {
+          send(Objects.requireNonNull(iterator.next(), "a message of a stream is null"));
           continue;
         }
       } catch (Throwable e) {
@@ -195,6 +238,37 @@ public final class Outbound {
       return;
     }
     schedulePump();
+  }
+
+  private void send(Object message) {
+    long missingBytes = append(encode(message));
+    if (prepaidBytes > 0) {
+      quota.release(prepaidBytes);
+      prepaidBytes = 0;
+    }
+    if (missingBytes == 0) {
+      return;
+    }
+    if (!(source instanceof PushQueue)) {
+      throw overBudget();
+    }
+    DeferredEvent event = new DeferredEvent(message, missingBytes);
+    synchronized (this) {
+      deferred = event;
+    }
+    quota.awaitMemory(missingBytes, event);
+  }
+
+  private void sendAgain(DeferredEvent due) {
+    if (!Boolean.TRUE.equals(due.isReserved)) {
+      throw overBudget();
+    }
+    prepaidBytes = due.bytes;
+    send(due.event);
+  }
+
+  private static RpcException overBudget() {
+    return new RpcException(Failure.OVER_BUDGET.code(), Failure.OVER_BUDGET.message());
   }
 
   private ByteOutput encode(Object message) {
@@ -210,28 +284,37 @@ public final class Outbound {
     return out;
   }
 
-  /** Returns the batch that is being filled. Its whole array counts against the quota. */
+  /** Returns the size of the array that the batch needs for some more bytes. */
   @GuardedBy("this")
-  private ByteOutput batchWithCapacity(int more) {
+  private int capacityFor(int more) {
+    int capacity = filling == null ? 0 : filling.array().length;
+    int needed = more + (filling == null ? 0 : filling.size());
+    return needed <= capacity ? capacity : Math.max(needed, Math.max(2 * capacity, lastBatchSize));
+  }
+
+  /** Returns the batch that is being filled, with an array of the given size. */
+  @GuardedBy("this")
+  private ByteOutput batchWithCapacity(int capacity) {
     ByteOutput old = filling;
-    int capacity = old == null ? 0 : old.array().length;
-    int needed = more + (old == null ? 0 : old.size());
-    if (old != null && needed <= capacity) {
+    if (old != null && old.array().length == capacity) {
       return old;
     }
-    int grown = Math.max(needed, Math.max(2 * capacity, lastBatchSize));
-    reserve(grown - capacity);
-    ByteOutput batch = new ByteOutput(grown);
+    ByteOutput batch = new ByteOutput(capacity);
     if (old != null) {
       batch.writeBytes(old.array(), 0, old.size());
     }
     return batch;
   }
 
-  private void reserve(int bytes) {
-    if (!quota.tryReserve(bytes)) {
-      throw new RpcException(Failure.OVER_BUDGET.code(), Failure.OVER_BUDGET.message());
+  @GuardedBy("this")
+  private boolean tryReserve(int bytes) {
+    long unpaid = bytes - prepaidBytes;
+    if (unpaid > 0
+        && !(pushed == null ? quota.tryReserve(unpaid) : quota.tryReserveForEvent(unpaid))) {
+      return false;
     }
+    prepaidBytes = Math.max(0, -unpaid);
+    return true;
   }
 
   /** Puts the length directly before an encoded message, and returns where that length begins. */
@@ -243,21 +326,32 @@ public final class Outbound {
     return start;
   }
 
-  private void append(ByteOutput message) {
+  /**
+   * Buffers a message and returns 0, or returns the memory that it needs and cannot get. The whole
+   * array of a batch counts against the quota.
+   */
+  private long append(ByteOutput message) {
     int start = prependLength(message);
     int size = message.size() - start;
     boolean wasEmpty;
     synchronized (this) {
       if (cancelled) {
-        return;
+        return 0;
       }
       wasEmpty = filling == null;
-      if (wasEmpty && size >= FrameLayout.FRAGMENT && message.array().length - size <= size / 8) {
-        reserve(message.array().length); // A large message is a batch of its own, without a copy.
+      // A large message is a batch of its own, without a copy.
+      boolean isOwnBatch =
+          wasEmpty && size >= FrameLayout.FRAGMENT && message.array().length - size <= size / 8;
+      int capacity = isOwnBatch ? message.array().length : capacityFor(size);
+      int growth = capacity - (filling == null ? 0 : filling.array().length);
+      if (!tryReserve(growth)) {
+        return growth;
+      }
+      if (isOwnBatch) {
         filling = message;
         fillingStart = start;
       } else {
-        filling = batchWithCapacity(size);
+        filling = batchWithCapacity(capacity);
         filling.writeBytes(message.array(), start, size);
       }
       encoded += size;
@@ -265,6 +359,7 @@ public final class Outbound {
     if (wasEmpty) {
       wake.run();
     }
+    return 0;
   }
 
   /**
@@ -333,7 +428,7 @@ public final class Outbound {
   }
 
   private @Nullable ByteInput take(IntUnaryOperator pieceLength) {
-    ByteInput piece;
+    ByteInput piece = null;
     synchronized (this) {
       ByteInput batch = sending;
       if (batch == null && filling != null) {
@@ -343,19 +438,25 @@ public final class Outbound {
         filling = null;
         sending = batch;
       }
-      if (batch == null || sent >= granted) {
+      if (batch != null && sent < granted) {
+        piece = cut(batch, pieceLength.applyAsInt(batch.remaining()));
+      } else if (deferred == null) {
         return null;
-      }
-      int length = pieceLength.applyAsInt(batch.remaining());
-      piece = new ByteInput(batch.array(), batch.position(), length);
-      batch.skip(length);
-      sent += length;
-      sending = batch.remaining() > 0 ? batch : null;
-      if (sending == null) {
-        quota.release(batch.array().length);
       }
     }
     resume();
+    return piece;
+  }
+
+  @GuardedBy("this")
+  private ByteInput cut(ByteInput batch, int length) {
+    ByteInput piece = new ByteInput(batch.array(), batch.position(), length);
+    batch.skip(length);
+    sent += length;
+    sending = batch.remaining() > 0 ? batch : null;
+    if (sending == null) {
+      quota.release(batch.array().length);
+    }
     return piece;
   }
 

@@ -1,6 +1,7 @@
 package io.ashlar.rpc.grpc;
 
 import io.ashlar.network.Addresses;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.server.Drainable;
@@ -198,7 +199,7 @@ public final class GrpcServer implements AutoCloseable {
             .completeOnTimeout(false, engine.settings().drainTime().toNanos(), TimeUnit.NANOSECONDS)
             .thenRun(server::shutdownNow);
     if (RpcServer.currentCall() == null && currentLoop().isEmpty()) {
-      ended.join();
+      Blocking.join(ended);
     }
   }
 
