@@ -118,8 +118,9 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   }
 
   /**
-   * Sets the maximum number of in-flight calls in this process. Additional calls fail with an
-   * {@link OverloadedException}. Default: 4,096.
+   * Sets the maximum number of in-flight calls in this process. An additional blocking call waits
+   * for its turn, and fails with an {@link OverloadedException} once half of its timeout has
+   * passed. An additional asynchronous call fails with that exception immediately. Default: 4,096.
    *
    * @param maxCalls from 1 to 1,048,576
    * @return this builder

@@ -29,9 +29,10 @@ import java.util.function.Supplier;
  * <p>Every call waits for a leader and is retried until the client's timeout or the current {@link
  * Deadline}. It then fails with a {@link NoLeaderException} if it had no effect, and otherwise with
  * an {@link UnknownOutcomeException}. A request that the group rejects fails with an {@link
- * IllegalArgumentException}. While more than 64 MiB of requests are in flight, new calls fail with
- * a {@link CallRejectedException}. Commands, queries and results are limited to 8 MiB for a
- * member's own client, and to 1,000,000 bytes for a client outside the group.
+ * IllegalArgumentException}. While more than 64 MiB of asynchronous requests are in flight, further
+ * asynchronous calls fail with a {@link CallRejectedException}, whereas a blocking call waits for
+ * its turn. Commands, queries and results are limited to 8 MiB for a member's own client, and to
+ * 1,000,000 bytes for a client outside the group.
  *
  * <p>If the group is overloaded, this client's backlog waits in the client, so that it does not
  * delay the others. Once a success has taken longer than the whole timeout of a waiting command,

@@ -1,14 +1,25 @@
 package io.ashlar.kv.coordinator;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the number and the memory of the calls in progress. Thread-safe. */
+/**
+ * Limits the number and the memory of the calls in progress. Thread-safe.
+ *
+ * <p>A blocking call that does not fit waits in a queue. The thread that frees a share admits the
+ * oldest calls on their behalf, so they keep their order. No wake-up is lost: a call is rejected
+ * only while another one holds a share, and each release looks at the queue afterwards.
+ */
 public final class Admission {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
@@ -16,6 +27,12 @@ public final class Admission {
   private final Bulkhead calls;
   private final MemoryBudget budget;
   private final AtomicInteger compoundCalls = new AtomicInteger();
+
+  @GuardedBy("this")
+  private final SequencedSet<Turn> queue = new LinkedHashSet<>();
+
+  /** Whether the queue has calls. Written under the lock. */
+  private volatile boolean hasWaiting;
 
   public Admission(String name, int maxCalls, MemoryBudget budget, LongSupplier ticker) {
     this.name = name;
@@ -48,6 +65,80 @@ public final class Admission {
     return budget.hasHeadroom() ? tryAcquire(bytes) : outOfMemory();
   }
 
+  boolean hasWaiting() {
+    return hasWaiting;
+  }
+
+  /** Returns the rejection of a call that has found others waiting, should its own wait fail. */
+  OverloadedException outOfTurn() {
+    return overloaded(
+        "a queue of calls that wait for its limits (maxCalls="
+            + calls.limit()
+            + ", memoryBytes="
+            + budget.limit()
+            + ")");
+  }
+
+  /** Queues a blocking call that {@link Operation#admit} has rejected. */
+  public Turn enqueue(Operation<?> operation) {
+    Turn turn = new Turn(operation);
+    synchronized (this) {
+      queue.add(turn);
+      hasWaiting = true;
+    }
+    admitWaiting();
+    return turn;
+  }
+
+  private void admitWaiting() {
+    for (Turn next; hasWaiting && (next = admitOldest()) != null; ) {
+      next.admitted.complete(true);
+    }
+  }
+
+  private synchronized @Nullable Turn admitOldest() {
+    if (queue.isEmpty() || calls.inFlight() >= calls.limit()) {
+      return null;
+    }
+    Operation<?> operation = queue.getFirst().operation;
+    if (operation.tryAcquire(operation.reservedBytes) != null) {
+      return null;
+    }
+    Turn oldest = queue.removeFirst();
+    hasWaiting = !queue.isEmpty();
+    return oldest;
+  }
+
+  private synchronized boolean tryRemove(Turn turn) {
+    boolean wasWaiting = queue.remove(turn);
+    hasWaiting = !queue.isEmpty();
+    return wasWaiting;
+  }
+
+  /** The place of a blocking call in the queue. */
+  public final class Turn {
+    private final Operation<?> operation;
+    private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+
+    private Turn(Operation<?> operation) {
+      this.operation = operation;
+    }
+
+    /** Returns a future that completes when the call has its share of the limits. */
+    public Future<?> admitted() {
+      return admitted;
+    }
+
+    /** Leaves the queue, or frees the share that the call has received meanwhile. */
+    public void cancel() {
+      if (tryRemove(this)) {
+        admitWaiting(); // The next call may be smaller.
+      } else {
+        release(operation.reservedBytes);
+      }
+    }
+  }
+
   private OverloadedException outOfMemory() {
     return overloaded("reached its memory budget (memoryBytes): " + budget);
   }
@@ -60,11 +151,13 @@ public final class Admission {
   /** Frees memory that {@link #tryGrow} has reserved outside of any call. */
   void shrink(long bytes) {
     budget.release(bytes);
+    admitWaiting();
   }
 
   void release(long bytes) {
     budget.release(bytes);
     calls.release();
+    admitWaiting();
   }
 
   public int inFlight() {

@@ -111,13 +111,19 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     return false;
   }
 
-  /** Acquires the call's share of the limits, or returns why it cannot. */
+  /**
+   * Acquires the call's share of the limits, or returns why it cannot. A blocking call does not
+   * overtake those that wait for their turn.
+   */
   public final @Nullable OverloadedException admit(long start, long deadline, Delivery delivery) {
     this.delivery = delivery;
     startNanos = start;
     deadlineNanos = deadline;
     reservedBytes = (long) OVERHEAD_BYTES + size();
-    return tryAcquire(reservedBytes);
+    Admission admission = coordinator.admission;
+    return delivery != Delivery.CALLBACK && admission.hasWaiting()
+        ? admission.outOfTurn()
+        : tryAcquire(reservedBytes);
   }
 
   @Nullable OverloadedException tryAcquire(long bytes) {

@@ -96,7 +96,7 @@ public final class Update extends Operation<@Nullable Throwable> {
 
   /** Runs the task of {@link #callerTask}, which must be available. */
   public void runCallerTask() {
-    Runnable task = callerTask.join();
+    Runnable task = callerTask.resultNow();
     callerTask = new CompletableFuture<>();
     task.run();
   }

@@ -19,6 +19,7 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.file.StoreKind;
@@ -389,7 +390,7 @@ final class DiskLane implements Outbox {
   void close() {
     CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
     ownThread.shutdown();
-    if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
+    if (!Blocking.join(done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS))) {
       LOG.warn(
           "{} was closed before its data was synced. It will run crash recovery at its next start",
           name);

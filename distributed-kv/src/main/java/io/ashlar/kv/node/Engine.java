@@ -17,6 +17,7 @@ import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.resilience.concurrent.CallbackExecutor;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -59,13 +60,13 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Tu
 
   private final Peers peers;
   private final ScheduledExecutorService executor;
-  private final Callbacks callbacks;
+  private final CallbackExecutor callbacks;
 
   /**
    * Runs the functions of updates. In one queue with the callbacks, a callback that blocks on an
    * update would hold up the very function that it waits for.
    */
-  private final Callbacks functions;
+  private final CallbackExecutor functions;
 
   private final PlannedStop plannedStop;
   private final Inbox inbox;
@@ -96,8 +97,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Tu
     this.executor = peers.executor();
     long run = settings.random().nextLong() | 1; // Never 0, which marks an unregistered member.
     String process = settings.cluster().isClient() ? "client" : settings.name();
-    callbacks = new Callbacks(process + "-kv-callbacks", settings.machine(), this::wake);
-    functions = new Callbacks(process + "-kv-functions", settings.machine(), () -> {});
+    callbacks =
+        new CallbackExecutor(settings.machine().callbacks(process + "-kv-callbacks"), this::wake);
+    functions =
+        new CallbackExecutor(settings.machine().callbacks(process + "-kv-functions"), () -> {});
     links = new Links(peers, budget, this);
     requests = new MetadataRequests(links, run, this::situation);
     coordinator =
@@ -385,8 +388,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Tu
       rejectSubmitted();
       coordinator.failAll(" before " + settings.name() + " was closed", closedException());
       requests.failAll(closedException());
-      callbacks.close();
-      functions.close();
+      callbacks.replaceWorker();
+      functions.replaceWorker();
       links.close();
       plannedStop.drained.complete(false);
     }

@@ -28,6 +28,9 @@ import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.concurrent.Blocking;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A call on a bucket takes three steps:
  *
  * <ol>
- *   <li>The caller's thread fixes the deadline, and acquires the call's share of the limits.
+ *   <li>The caller's thread fixes the deadline, and acquires the call's share of the limits. A
+ *       blocking caller waits for its turn, for up to half of its time.
  *   <li>The {@link Engine} carries the call out, and completes its future by that deadline.
  *   <li>A blocking caller waits a little longer. If that wait ends, the event loop itself is
  *       blocked.
@@ -220,7 +224,8 @@ public final class KvRuntime {
       throw new DeadlineExceededException(settings.name());
     }
     OverloadedException overload = operation.admit(now, now + leftNanos, delivery);
-    if (overload != null) {
+    if (overload != null
+        && (delivery == Delivery.CALLBACK || !tryAwaitTurn(operation, now, leftNanos))) {
       engine.coordinator.stats.addRejected(operation.kind());
       throw overload;
     }
@@ -230,6 +235,32 @@ public final class KvRuntime {
     } else {
       operation.reject(engine.closedException());
     }
+  }
+
+  /**
+   * Waits until the call has its share of the limits. Returns false once half of its time has
+   * passed, because a write that began later would risk ending with an unknown outcome.
+   */
+  private boolean tryAwaitTurn(Operation<?> operation, long startNanos, long leftNanos) {
+    long endNanos = startNanos + leftNanos / 2;
+    Admission.Turn turn = engine.coordinator.admission.enqueue(operation);
+    CallContext context = CallContext.current();
+    context.beginWait();
+    boolean isInTime = false;
+    try {
+      settings.machine().blocking().await(turn.admitted(), endNanos - settings.nanos());
+      isInTime = settings.nanos() - endNanos <= 0;
+    } catch (InterruptedException e) {
+      throw Waits.interrupted("begin a call to " + settings.name(), e);
+    } catch (ExecutionException | TimeoutException e) {
+      // The wait is over.
+    } finally {
+      context.endWait();
+      if (!isInTime) {
+        turn.cancel();
+      }
+    }
+    return isInTime;
   }
 
   private boolean mayBegin(Operation<?> operation) {
@@ -330,7 +361,7 @@ public final class KvRuntime {
    */
   private static <T extends @Nullable Object> T resultOf(CompletableFuture<T> future) {
     try {
-      return future.join();
+      return Blocking.join(future);
     } catch (CompletionException e) {
       RuntimeException failure =
           e.getCause() instanceof RuntimeException cause
@@ -510,7 +541,7 @@ public final class KvRuntime {
     CompletableFuture<String> text = inLoop(this::describeInLoop);
     String busy = settings.name() + " is not responding\n" + peers.describe();
     return mayBlock()
-        ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join()
+        ? Blocking.join(text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS))
         : peers.describe();
   }
 
@@ -541,7 +572,7 @@ public final class KvRuntime {
     } else if (mayBlock()) {
       // If this is a shutdown hook, returning early would end the process in the middle of a drain.
       long limit = timeoutNanos + MAX_STOP_NANOS;
-      stopped.copy().completeOnTimeout(false, limit, TimeUnit.NANOSECONDS).join();
+      Blocking.join(stopped.copy().completeOnTimeout(false, limit, TimeUnit.NANOSECONDS));
     }
   }
 
@@ -550,7 +581,7 @@ public final class KvRuntime {
     if (mayBlock()) {
       // The event loop ends the drain in time, unless it is blocked itself.
       long limit = timeoutNanos + PlannedStop.GRACE_NANOS;
-      drained.completeOnTimeout(false, limit, TimeUnit.NANOSECONDS).join();
+      Blocking.join(drained.completeOnTimeout(false, limit, TimeUnit.NANOSECONDS));
       stop();
     } else {
       CompletableFuture<?> _ =
@@ -579,7 +610,7 @@ public final class KvRuntime {
       done.complete(true);
     });
     if (!engine.isEnded()) {
-      done.completeOnTimeout(false, SLACK_NANOS, TimeUnit.NANOSECONDS).join();
+      Blocking.join(done.completeOnTimeout(false, SLACK_NANOS, TimeUnit.NANOSECONDS));
     }
     if (settings.sharedPeers() == null) {
       peers.close();

@@ -1,6 +1,8 @@
 package io.ashlar.kv.node;
 
 import io.ashlar.raft.RaftNodeBuilder;
+import io.ashlar.resilience.concurrent.Blocking;
+import io.ashlar.resilience.concurrent.CallbackExecutor;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
@@ -39,10 +41,10 @@ public record Machine(
     BiFunction<Path, LsmOptionsBuilder, LsmStore> stores,
     ToLongFunction<Path> usableBytes,
     UnaryOperator<RaftNodeBuilder> groupOptions,
-    Blocking blocking) {
+    Waiter blocking) {
   /** Suspends a caller. A simulation advances its virtual time instead. */
   @FunctionalInterface
-  public interface Blocking {
+  public interface Waiter {
     /** Waits until a future is complete, and throws as {@link Future#get(long, TimeUnit)} does. */
     void await(Future<?> future, long nanos)
         throws ExecutionException, InterruptedException, TimeoutException;
@@ -56,7 +58,7 @@ public record Machine(
           (path, options) -> LsmStore.open(path, options.build()),
           Machine::readUsableBytes,
           UnaryOperator.identity(),
-          (future, nanos) -> future.get(nanos, TimeUnit.NANOSECONDS));
+          Blocking::get);
 
   /** A disk of unknown size counts as unlimited. */
   private static long readUsableBytes(Path directory) {
@@ -81,6 +83,11 @@ public record Machine(
     } catch (IOException e) {
       return "";
     }
+  }
+
+  /** Returns threads for the application's callbacks, which need no shutdown. */
+  Executor callbacks(String name) {
+    return threads != null ? threads.apply("callbacks") : CallbackExecutor.newThreads(name);
   }
 
   /** Returns an executor for rare tasks that block, which needs no shutdown. */

@@ -495,7 +495,7 @@ public final class SimulatedNodes implements NodeProgram {
     }
   }
 
-  private Machine.Blocking blockingIn(SimulatedNode node) {
+  private Machine.Waiter blockingIn(SimulatedNode node) {
     int incarnation = node.incarnations();
     BooleanSupplier isDead = () -> !node.isUp() || node.incarnations() != incarnation;
     return (future, nanos) -> {

@@ -6,6 +6,7 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Blocking;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,8 +40,14 @@ import org.jspecify.annotations.Nullable;
  * or {@link #await}. Thread-safe, except where a method says otherwise.
  */
 public final class Caller {
-  /** The maximum size of all calls that are not complete. */
+  /**
+   * The maximum size of all asynchronous calls that are not complete. Blocking calls do not count,
+   * because their threads are their own back pressure: each has one request, and waits for it.
+   */
   private static final long MAX_QUEUED_BYTES = 64L << 20;
+
+  /** Has a value while its thread submits the requests of a blocking call. */
+  private static final ThreadLocal<@Nullable Boolean> IS_AWAITED = new ThreadLocal<>();
 
   private static final long RETRY_DELAY_MILLIS = 20;
 
@@ -206,7 +213,7 @@ public final class Caller {
   }
 
   private CompletableFuture<byte @Nullable []> submit(ClientCall call) {
-    long size = call.size();
+    long size = IS_AWAITED.get() == null ? call.size() : 0;
     int length = call.bytes.length;
     if (length < 1 || length > settings.maxBytes) {
       return CompletableFuture.failedFuture(
@@ -214,7 +221,7 @@ public final class Caller {
               "a request has " + length + " bytes, must be from 1 to " + settings.maxBytes));
     } else if (call.timeoutNanos() <= 0) {
       return CompletableFuture.failedFuture(new DeadlineExceededException(settings.name));
-    } else if (queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
+    } else if (size > 0 && queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
       queuedBytes.addAndGet(-size);
       String reason =
           settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of requests in flight";
@@ -431,9 +438,15 @@ public final class Caller {
               + settings.name
               + " needs: use the asynchronous method");
     }
-    CompletableFuture<T> result = call.get();
+    CompletableFuture<T> result;
+    IS_AWAITED.set(true);
     try {
-      return result.get();
+      result = call.get();
+    } finally {
+      IS_AWAITED.set(null);
+    }
+    try {
+      return Blocking.get(result);
     } catch (InterruptedException e) {
       result.cancel(false);
       Thread.currentThread().interrupt();

@@ -14,6 +14,7 @@ import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.CallbackExecutor;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -265,7 +266,8 @@ public final class RemoteRoute implements Route {
     if (!closing.getAndSet(true)) {
       wake();
       if (mustNotBlock()
-          || !drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS).join()) {
+          || !Blocking.join(
+              drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS))) {
         caller.schedule(this::end, /* nanos= */ 0);
       }
       peers.close();

@@ -3,6 +3,7 @@ package io.ashlar.raft.engine;
 import io.ashlar.raft.LeaderTask;
 import io.ashlar.raft.Leadership;
 import io.ashlar.raft.wire.MemberReport;
+import io.ashlar.resilience.concurrent.Blocking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -184,11 +185,11 @@ public final class LeaderListeners {
 
   /** Shuts down the threads of the leader tasks, and waits up to the given time for them to end. */
   void awaitTasks(long millis) {
-    CompletableFuture.allOf(
-            tasks.stream().map(LeaderThread::close).toArray(CompletableFuture[]::new))
-        .thenApply(ended -> true)
-        .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-        .join();
+    Blocking.join(
+        CompletableFuture.allOf(
+                tasks.stream().map(LeaderThread::close).toArray(CompletableFuture[]::new))
+            .thenApply(ended -> true)
+            .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS));
   }
 
   private <T> void call(Consumer<? super T> listener, T value) {

@@ -10,6 +10,7 @@ import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.log.file.RetryingFiles;
 import java.nio.file.Path;
@@ -282,13 +283,13 @@ public final class NodeRuntime {
       // The transport was closed before, and with it the event loop.
       result = CompletableFuture.supplyAsync(task, Runnable::run);
     }
-    return result
-        .exceptionally(failure -> {
-          LOG.error("{} has failed", name, failure);
-          return fallback;
-        })
-        .completeOnTimeout(fallback, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-        .join();
+    return Blocking.join(
+        result
+            .exceptionally(failure -> {
+              LOG.error("{} has failed", name, failure);
+              return fallback;
+            })
+            .completeOnTimeout(fallback, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   /**
@@ -315,10 +316,9 @@ public final class NodeRuntime {
     if (!isInLoop() && !engine.applier().isCurrent() && failure() == null) {
       CompletableFuture<Boolean> drained = new CompletableFuture<>();
       caller().schedule(() -> engine.drain(drained), /* nanos= */ 0);
-      drained
-          .completeOnTimeout(
-              false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS)
-          .join();
+      Blocking.join(
+          drained.completeOnTimeout(
+              false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS));
     }
     inLoop(
         () -> {
@@ -328,10 +328,10 @@ public final class NodeRuntime {
         /* fallback= */ false);
     CompletableFuture<?> files = engine.closeFiles();
     threads.close();
-    files
-        .thenApply(closed -> true)
-        .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-        .join();
+    Blocking.join(
+        files
+            .thenApply(closed -> true)
+            .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
     engine.applier().close(name + " is closed");
     MemberDirectory.deleteTemporary(
         temporary,

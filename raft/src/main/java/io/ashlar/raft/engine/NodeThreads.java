@@ -1,5 +1,6 @@
 package io.ashlar.raft.engine;
 
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.CallbackExecutor;
 import io.ashlar.resilience.concurrent.Threads;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class NodeThreads {
      */
     void awaitEnd() {
       if (Thread.currentThread() != thread
-          && !end.completeOnTimeout(false, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join()
+          && !Blocking.join(end.completeOnTimeout(false, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS))
           && isInterruptible) {
         shutdownNow();
       }

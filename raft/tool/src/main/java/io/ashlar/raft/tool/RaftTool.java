@@ -15,6 +15,7 @@ import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Watch;
 import io.ashlar.raft.map.WatchEvent;
+import io.ashlar.resilience.concurrent.Blocking;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ public final class RaftTool {
         Probes _ = probeAddress.map(address -> new Probes(node, address)).orElse(null)) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       node.onFailure(failure::complete);
-      out.println(self + " has failed: " + failure.get());
+      out.println(self + " has failed: " + Blocking.get(failure));
       return 1;
     } catch (InterruptedException | ExecutionException e) {
       return 0;
@@ -278,7 +279,7 @@ public final class RaftTool {
     administer(
         group,
         client -> {
-          changes.forEach(change -> client.changeAsync(change).join());
+          changes.forEach(change -> Blocking.join(client.changeAsync(change)));
           client.members().forEach(member -> out.println(lineOf(member)));
         });
   }
