@@ -75,6 +75,7 @@ nav:
       - docs/metrics.md
       - docs/deployments.md
       - docs/failures.md
+      - docs/threads.md
       - docs/security.md
       - docs/compatibility.md
       - docs/stability.md

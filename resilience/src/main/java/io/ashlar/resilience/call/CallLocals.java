@@ -16,6 +16,7 @@ public final class CallLocals {
   private CallLocals() {}
 
   /** Returns a new thread-local that follows calls. It is kept indefinitely, so make it static. */
+  @SuppressWarnings("ThreadLocalUsage") // Its caller keeps it in a static field.
   public static synchronized <T> ThreadLocal<@Nullable T> create() {
     ThreadLocal<@Nullable T> local = new ThreadLocal<>();
     ThreadLocal<?>[] all = Arrays.copyOf(registered, registered.length + 1);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
 import io.ashlar.coordination.engine.Feed;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -140,7 +141,7 @@ final class ConsulApi {
   private Response sendShort(String path, HttpRequest.Builder builder, long nanos) {
     long begin = System.nanoTime();
     try {
-      if (!shortRequests.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+      if (!Blocking.managed(() -> shortRequests.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
         throw new BackendUnavailableException(
             this + " has not responded to " + MAX_SHORT_REQUESTS + " earlier requests", null);
       }

@@ -2,6 +2,7 @@ package io.ashlar.coordination.engine;
 
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +99,7 @@ final class LockQueue {
       if (waitNanos == 0) {
         return probe();
       } else if (waitNanos == Waits.UNLIMITED) {
-        turnToWait.acquire();
+        acquire(turnToWait, Long.MAX_VALUE);
         return useTurn();
       }
       LockBackend.Grant grant =
@@ -123,8 +124,12 @@ final class LockQueue {
       return grant == null && awaitTurn() ? useTurn() : grant;
     }
 
+    private static boolean acquire(Semaphore turn, long nanos) throws InterruptedException {
+      return Blocking.managed(() -> turn.tryAcquire(nanos, TimeUnit.NANOSECONDS));
+    }
+
     private boolean awaitTurn() throws InterruptedException {
-      return turnToWait.tryAcquire(remainingOf(waitNanos), TimeUnit.NANOSECONDS);
+      return acquire(turnToWait, remainingOf(waitNanos));
     }
 
     private LockBackend.@Nullable Grant useTurn() {
@@ -139,7 +144,7 @@ final class LockQueue {
     }
 
     private LockBackend.@Nullable Grant probe() throws InterruptedException {
-      if (!turnToProbe.tryAcquire(Waits.withinDeadline(graceNanos), TimeUnit.NANOSECONDS)) {
+      if (!acquire(turnToProbe, Waits.withinDeadline(graceNanos))) {
         Waits.requireTimeLeft(scope.toString());
         throw new BackendUnavailableException(
             scope + " has not responded to an earlier request for the lock " + name, null);

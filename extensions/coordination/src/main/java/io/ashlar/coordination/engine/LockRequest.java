@@ -3,12 +3,12 @@ package io.ashlar.coordination.engine;
 import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationException;
 import io.ashlar.resilience.DeadlineExceededException;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +91,7 @@ final class LockRequest {
         this, () -> result.completeExceptionally(new IllegalStateException(scope + " is closed")));
     Workers.Task requests = scope.workers().run(() -> request(waitNanos));
     try {
-      return result.get(Waits.withinDeadline(timeoutNanos), TimeUnit.NANOSECONDS).orElse(null);
+      return Blocking.get(result, Waits.withinDeadline(timeoutNanos)).orElse(null);
     } catch (InterruptedException e) {
       abandon(requests);
       throw Waits.interrupted("acquire a lock", e);
@@ -114,7 +114,7 @@ final class LockRequest {
 
   private void abandon(Workers.Task requests) {
     if (!result.cancel(false) && !result.isCompletedExceptionally()) {
-      result.join().ifPresent(grant -> scope.workers().run(() -> release(scope, name, grant)));
+      result.resultNow().ifPresent(grant -> scope.workers().run(() -> release(scope, name, grant)));
     } else {
       requests.interrupt();
     }

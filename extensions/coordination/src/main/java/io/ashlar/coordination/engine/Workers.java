@@ -1,5 +1,6 @@
 package io.ashlar.coordination.engine;
 
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.retry.Backoff;
 import java.time.Duration;
@@ -111,7 +112,7 @@ final class Workers {
     for (Task task : work.stream().map(this::run).toList()) {
       while (!task.future.isDone() && end - System.nanoTime() > 0) {
         try {
-          task.future.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+          Blocking.get(task.future, end - System.nanoTime());
         } catch (InterruptedException e) {
           wasInterrupted = true;
         } catch (ExecutionException | TimeoutException e) {

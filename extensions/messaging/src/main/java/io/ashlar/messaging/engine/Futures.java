@@ -3,10 +3,10 @@ package io.ashlar.messaging.engine;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class Futures {
   public static <T extends @Nullable Object> T await(
       Future<T> future, Deadline deadline, String action) {
     try {
-      return future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+      return Blocking.get(future, deadline.leftNanos());
     } catch (InterruptedException e) {
       throw Waits.interrupted(action, e);
     } catch (ExecutionException e) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,11 +20,13 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /** Creates and inspects topics through Kafka's admin client. Thread-safe. */
 final class Topics {
@@ -48,7 +51,7 @@ final class Topics {
     NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty());
     try {
       Futures.await(
-          admin.get().createTopics(List.of(wanted)).all(),
+          plain(admin.get().createTopics(List.of(wanted)).all()),
           Waits.within(CREATE_TIMEOUT),
           "create " + topic + " on " + bus);
     } catch (MessagingException e) {
@@ -82,10 +85,7 @@ final class Topics {
 
   private Future<Integer> requestLimit(String topic, AtomicInteger bytes) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    return admin
-        .get()
-        .describeConfigs(List.of(resource))
-        .all()
+    return plain(admin.get().describeConfigs(List.of(resource)).all())
         .thenApply(configs -> {
           String limit =
               requireNonNull(configs.get(resource))
@@ -98,10 +98,7 @@ final class Topics {
 
   /** Requests the id that distinguishes a topic from a deleted one with the same name. */
   Future<String> requestId(String topic) {
-    return admin
-        .get()
-        .describeTopics(List.of(topic))
-        .allTopicNames()
+    return plain(admin.get().describeTopics(List.of(topic)).allTopicNames())
         .thenApply(found -> requireNonNull(found.get(topic)).topicId().toString());
   }
 
@@ -116,7 +113,8 @@ final class Topics {
     List<TopicPartition> partitions;
     try {
       partitions =
-          Futures.await(client.describeTopics(List.of(topic)).allTopicNames(), deadline, action)
+          Futures.await(
+                  plain(client.describeTopics(List.of(topic)).allTopicNames()), deadline, action)
               .values()
               .stream()
               .flatMap(description -> description.partitions().stream())
@@ -130,7 +128,7 @@ final class Topics {
     }
     Map<TopicPartition, OffsetAndMetadata> committed =
         Futures.await(
-            client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            plain(client.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()),
             deadline,
             action);
     var first = Futures.await(offsets(client, partitions, OffsetSpec.earliest()), deadline, action);
@@ -148,8 +146,15 @@ final class Topics {
 
   private static Future<Map<TopicPartition, ListOffsetsResultInfo>> offsets(
       Admin client, List<TopicPartition> partitions, OffsetSpec spec) {
-    return client
-        .listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> spec)))
-        .all();
+    return plain(
+        client.listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> spec))).all());
+  }
+
+  /**
+   * Returns a future for which a caller can wait without running other tasks. Kafka's own hides a
+   * {@link CompletableFuture}, and waits with its {@code get}.
+   */
+  private static <T extends @Nullable Object> CompletableFuture<T> plain(KafkaFuture<T> future) {
+    return future.toCompletionStage().toCompletableFuture();
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.cluster.Fence;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -170,7 +170,7 @@ public final class BucketMove {
     Future<Boolean> hook =
         cluster.workers.submit(() -> end.call(() -> settings.beforeSwitch().test(source)));
     try {
-      return hook.get(end.leftNanos(), TimeUnit.NANOSECONDS);
+      return Blocking.get(hook, end.leftNanos());
     } catch (ExecutionException e) {
       activity += ", which threw " + e.getCause();
       return false;

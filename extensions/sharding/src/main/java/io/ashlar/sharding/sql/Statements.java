@@ -1,6 +1,7 @@
 package io.ashlar.sharding.sql;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.cluster.Fence;
 import io.ashlar.sharding.cluster.ShardMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,10 +132,12 @@ public final class Statements {
     List<List<@Nullable String>> rows = new ArrayList<>();
     try {
       // This waits for all, so that a failed attempt leaves no statement running.
-      for (Future<List<List<@Nullable String>>> result : cluster.workers.invokeAll(tasks)) {
-        rows.addAll(result.get());
+      List<Future<List<List<@Nullable String>>>> results = new ArrayList<>();
+      Blocking.managed(() -> results.addAll(cluster.workers.invokeAll(tasks)));
+      for (Future<List<List<@Nullable String>>> result : results) {
+        rows.addAll(Blocking.get(result, /* nanos= */ 0));
       }
-    } catch (ExecutionException e) {
+    } catch (ExecutionException | TimeoutException e) {
       throw e.getCause() instanceof SQLException failure ? failure : new SQLException(e.getCause());
     } catch (InterruptedException e) {
       throw SqlWaits.interrupted(e);

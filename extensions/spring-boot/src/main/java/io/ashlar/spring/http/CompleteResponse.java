@@ -1,6 +1,7 @@
 package io.ashlar.spring.http;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatusCode;
@@ -35,11 +35,11 @@ record CompleteResponse(
                 response.getStatusCode(),
                 response.getStatusText(),
                 response.getHeaders(),
-                new ByteArrayInputStream(stream.join().readAllBytes()));
+                new ByteArrayInputStream(stream.resultNow().readAllBytes()));
           }
         });
     try {
-      return reading.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
+      return Blocking.get(reading, deadline.leftNanos());
     } catch (ExecutionException e) {
       throw new IOException("cannot read the body of the response", e.getCause());
     } catch (TimeoutException e) {

@@ -13,4 +13,10 @@ class ArchitectureTest extends ModuleArchitecture {
   protected Set<String> cyclesWithRoot() {
     return Set.of("codec", "file", "record", "segment", "timing");
   }
+
+  /** It waits for an fsync in a plain task, which blocks as the fsync itself would. */
+  @Override
+  protected Set<String> mayWaitForFutures() {
+    return Set.of("UninterruptibleChannel");
+  }
 }

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -15,8 +16,10 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SliceRule;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +40,9 @@ import org.junit.platform.commons.annotation.Testable;
  * }</pre>
  *
  * <p>The rules: the module depends only on the named packages, its packages have no dependency
- * cycles, and each test is in a class whose name ends in {@code Test}, because the build runs no
- * others. The root package counts as a package of its own, so a cycle between it and another
- * package is found, too.
+ * cycles, it waits for futures only through a class named {@code Blocking}, and each test is in a
+ * class whose name ends in {@code Test}, because the build runs no others. The root package counts
+ * as a package of its own, so a cycle between it and another package is found, too.
  */
 @Tag("lint") // Runs with the linters, because importing the classes takes seconds in each module.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // All rules share the imported classes.
@@ -131,6 +134,47 @@ public abstract class ModuleArchitecture {
     }
   }
 
+  /**
+   * Returns the classes that may wait for a future themselves, instead of leaving that to a class
+   * named {@code Blocking}. Each one should have a documented reason.
+   *
+   * @return simple names of top-level classes; none unless overridden
+   */
+  protected Set<String> mayWaitForFutures() {
+    return Set.of();
+  }
+
+  /**
+   * Checks that no class waits with a future's own methods. In a {@code ForkJoinPool}, those of a
+   * {@code CompletableFuture} run other tasks of the application, and most others block the pool.
+   */
+  @Test
+  public final void waitsForFuturesOnlyThroughBlocking() {
+    List<String> waits = directWaits(mainClasses(), mayWaitForFutures());
+    if (!waits.isEmpty()) {
+      throw new AssertionError("use Blocking, or resultNow() of a complete future: " + waits);
+    }
+  }
+
+  /** Describes each call of a method that waits for a future, outside the allowed classes. */
+  static List<String> directWaits(JavaClasses classes, Set<String> allowed) {
+    return classes.stream()
+        .filter(type -> !allowed.contains(outermost(type).getSimpleName()))
+        .filter(type -> !outermost(type).getSimpleName().equals("Blocking"))
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(access -> waitsForAFuture(access.getTargetOwner(), access.getName()))
+        .map(JavaAccess::getDescription)
+        .sorted()
+        .toList();
+  }
+
+  /** Looks at names too, because the classes of other libraries are not imported. */
+  private static boolean waitsForAFuture(JavaClass owner, String method) {
+    return owner.getSimpleName().equals("LettuceFutures")
+        || ((method.equals("get") || method.equals("join"))
+            && (owner.getName().matches(".*Future(Task)?") || owner.isAssignableTo(Future.class)));
+  }
+
   /** Checks the names of the test classes. */
   @Test
   public final void hasEachTestInAClassThatTheBuildRuns() {
@@ -166,12 +210,12 @@ public abstract class ModuleArchitecture {
 
   /** Returns whether the build runs the tests of a class, or leaves them to subclasses. */
   static boolean isRun(JavaClass owner) {
-    JavaClass outermost = owner;
-    while (outermost.getEnclosingClass().isPresent()) {
-      outermost = outermost.getEnclosingClass().get();
-    }
-    return outermost.getSimpleName().endsWith("Test")
+    return outermost(owner).getSimpleName().endsWith("Test")
         || owner.getModifiers().contains(JavaModifier.ABSTRACT);
+  }
+
+  private static JavaClass outermost(JavaClass type) {
+    return type.getEnclosingClass().map(ModuleArchitecture::outermost).orElse(type);
   }
 
   /** One slice for the root package, and one for each package directly below it. */

@@ -1,5 +1,7 @@
 package io.ashlar.conventions;
 
+import java.util.Set;
+
 /** The tests of every module depend on this one, so it depends on none of them. */
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
@@ -14,5 +16,11 @@ class ArchitectureTest extends ModuleArchitecture {
         "org.awaitility..",
         "org.junit..",
         "org.slf4j..");
+  }
+
+  /** It runs in the threads of tests, not in those of an application. */
+  @Override
+  protected Set<String> mayWaitForFutures() {
+    return Set.of("Chromium");
   }
 }

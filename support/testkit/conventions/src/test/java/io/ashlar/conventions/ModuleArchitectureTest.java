@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ModuleArchitectureTest {
@@ -46,5 +50,22 @@ class ModuleArchitectureTest {
         .containsExactly(CYCLIC + ".Root", CYCLIC + ".part.Part");
     rules.assertCyclesHaveAtMost(1);
     assertThatThrownBy(() -> rules.assertCyclesHaveAtMost(0)).hasMessageContaining("form a cycle");
+  }
+
+  @Test
+  void findsEachWayToWaitForAFuture() {
+    JavaClasses classes = new ClassFileImporter().importClasses(Waiting.class);
+
+    assertThat(ModuleArchitecture.directWaits(classes, Set.of())).hasSize(3);
+    assertThat(ModuleArchitecture.directWaits(classes, Set.of("ModuleArchitectureTest"))).isEmpty();
+  }
+
+  static final class Waiting {
+    Supplier<?> waitFor(CompletableFuture<?> stage, Future<?> task) throws Exception {
+      stage.get();
+      task.get(1, TimeUnit.SECONDS);
+      stage.resultNow();
+      return stage::join;
+    }
   }
 }
