@@ -190,7 +190,9 @@ public sealed interface Cache<K, V extends @Nullable Object> extends MinimalCach
   /**
    * Sets the value for {@code key} as {@link #put(Object, Object)} does, with its own time to live.
    * That duration replaces the builder's for this value only, and gets no jitter. {@link
-   * CacheBuilder#expireAfterAccess} can still end it earlier.
+   * CacheBuilder#expireAfterAccess} can still end it earlier. The {@code compute}, {@code merge}
+   * and {@code replace} methods of {@link #asMap} keep the resulting expiry, whereas another {@code
+   * put} or a refresh replaces it.
    *
    * @param key the key
    * @param value the value

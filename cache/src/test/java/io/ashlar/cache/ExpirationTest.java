@@ -174,12 +174,13 @@ class ExpirationTest {
           public void prolong(long seen, long expiresAt) {
             if (!meanwhile) {
               meanwhile = true;
-              expireAt(9_000); // a put, between the use's look and its write
+              expireAt(
+                  9_000, /* isOwnLifetime= */ false); // a put, between the use's look and its write
             }
             super.prolong(seen, expiresAt);
           }
         };
-    entry.expireAt(1_000);
+    entry.expireAt(1_000, /* isOwnLifetime= */ false);
 
     lifetimes.renew(entry, 500);
 

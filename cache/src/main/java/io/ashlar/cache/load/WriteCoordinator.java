@@ -140,7 +140,7 @@ public final class WriteCoordinator<K, V> {
       matches = entry != null && entry.value() == expected;
       if (matches) {
         claims.discardLoad(key, hash, value);
-        store.replace(entry, key, hash, prepared, now);
+        store.update(entry, key, hash, prepared, now);
       }
     } finally {
       store.lock.unlock();
@@ -210,7 +210,7 @@ public final class WriteCoordinator<K, V> {
       if (owned.isSet()) {
         PreparedValue<V> next = owned.newValue();
         claims.discardLoad(claim.key, claim.hash, next == null ? null : next.value());
-        store.replace(entry, claim.key, claim.hash, next, now);
+        store.update(entry, claim.key, claim.hash, next, now);
       }
       store.tidy(now);
     } finally {

@@ -400,6 +400,18 @@ public final class EntryStore<K, V> {
     }
   }
 
+  /** Does what {@link #replace} does, but keeps the end of an entry's own lifetime. */
+  @GuardedBy("lock")
+  public void update(
+      @Nullable Entry<K, V> old, K key, int hash, @Nullable PreparedValue<V> value, long now) {
+    if (lifetimes == null || old == null || value == null || !old.hasOwnLifetime()) {
+      replace(old, key, hash, value, now);
+    } else {
+      Lifetime rest = lifetimes.restOfOwnLifetime(old, value.lifetime(), now);
+      replace(old, key, hash, new PreparedValue<>(value.value(), value.weight(), rest), now);
+    }
+  }
+
   /** Reports a loaded value that is not stored, unless the key already has that very object. */
   @SuppressWarnings("ReferenceEquality")
   @GuardedBy("lock")

@@ -109,14 +109,25 @@ public final class ExpirationPolicy<K, V> {
     }
     long now = now();
     long nanosToLive = nanos(rule, key, value, common.nanosToLive());
-    return new Lifetime(nanosToLive, nanos(refreshRule, key, value, FOREVER), now);
+    return new Lifetime(
+        nanosToLive, nanos(refreshRule, key, value, FOREVER), now, /* isOwn= */ false);
   }
 
   /** Returns the lifetime of a value whose write has chosen its time to live. */
   Lifetime lifetime(K key, V value, Duration timeToLive) {
     long now = now();
     return new Lifetime(
-        Durations.saturatedNanos(timeToLive), nanos(refreshRule, key, value, FOREVER), now);
+        Durations.saturatedNanos(timeToLive),
+        nanos(refreshRule, key, value, FOREVER),
+        now,
+        /* isOwn= */ true);
+  }
+
+  /** Returns the lifetime of an updated value, changed so that it ends with the entry's own one. */
+  Lifetime restOfOwnLifetime(Entry<K, V> entry, Lifetime usual, long now) {
+    long start = usual.start(now);
+    long nanosLeft = Math.max(0, writeExpiry(entry) - start);
+    return new Lifetime(nanosLeft, usual.nanosToRefresh(), start, /* isOwn= */ true);
   }
 
   /**
@@ -145,7 +156,7 @@ public final class ExpirationPolicy<K, V> {
     if (refreshRule != null) {
       entry.refreshAt(expiry(lifetime.start(now), lifetime.nanosToRefresh()));
     }
-    entry.expireAt(earliestExpiry(now, latest));
+    entry.expireAt(earliestExpiry(now, latest), lifetime.isOwn());
   }
 
   /**

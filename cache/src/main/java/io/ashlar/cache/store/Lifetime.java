@@ -7,13 +7,14 @@ package io.ashlar.cache.store;
  * @param nanosToRefresh the time until the value becomes stale; used only if each value has its own
  * @param chosenAt when a user's rule chose these durations, or {@link Long#MAX_VALUE} if they are
  *     the same for all values
+ * @param isOwn whether the write has chosen the time to live, so that updates keep its end
  */
-public record Lifetime(long nanosToLive, long nanosToRefresh, long chosenAt) {
+public record Lifetime(long nanosToLive, long nanosToRefresh, long chosenAt, boolean isOwn) {
   public static final Lifetime FOREVER = fixed(Long.MAX_VALUE);
 
   /** Returns a lifetime that begins at the write. */
   public static Lifetime fixed(long nanosToLive) {
-    return new Lifetime(nanosToLive, Long.MAX_VALUE, Long.MAX_VALUE);
+    return new Lifetime(nanosToLive, Long.MAX_VALUE, Long.MAX_VALUE, /* isOwn= */ false);
   }
 
   /**

@@ -108,7 +108,7 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
   }
 
   /** Sets when the entry expires. Supported only by entries that expire. */
-  public void expireAt(long nanos) {
+  public void expireAt(long nanos, boolean isOwnLifetime) {
     throw new UnsupportedOperationException();
   }
 
@@ -125,6 +125,11 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
 
   /** Sets when the value becomes stale. Does nothing in entries without such a time. */
   public void refreshAt(long nanos) {}
+
+  /** Returns whether a write has chosen the entry's time to live, instead of the cache's rules. */
+  public boolean hasOwnLifetime() {
+    return false;
+  }
 
   /**
    * Extends the entry's lifetime, unless another thread has changed it since {@code seen} was read.
@@ -145,7 +150,15 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
       }
     }
 
-    /** Extended by the threads that read the entry, if reads extend its lifetime. */
+    /**
+     * Times are never negative, so their sign bit can mark an own lifetime at no cost in memory.
+     */
+    private static final long OWN_LIFETIME = Long.MIN_VALUE;
+
+    /**
+     * The time, and the bit {@link #OWN_LIFETIME}. Extended by the threads that read the entry, if
+     * reads extend its lifetime.
+     */
     private long expiresAt;
 
     public Expiring(K key, int hash, V value) {
@@ -154,17 +167,23 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
 
     @Override
     public final long expiresAt() {
-      return (long) EXPIRES_AT.getAcquire(this);
+      return (long) EXPIRES_AT.getAcquire(this) & ~OWN_LIFETIME;
     }
 
     @Override
-    public final void expireAt(long nanos) {
-      EXPIRES_AT.setRelease(this, nanos);
+    public final boolean hasOwnLifetime() {
+      return ((long) EXPIRES_AT.getAcquire(this) & OWN_LIFETIME) != 0;
+    }
+
+    @Override
+    public final void expireAt(long nanos, boolean isOwnLifetime) {
+      EXPIRES_AT.setRelease(this, isOwnLifetime ? nanos | OWN_LIFETIME : nanos);
     }
 
     @Override
     public void prolong(long seen, long nanos) {
-      EXPIRES_AT.compareAndSet(this, seen, nanos);
+      long mark = (long) EXPIRES_AT.getAcquire(this) & OWN_LIFETIME;
+      EXPIRES_AT.compareAndSet(this, seen | mark, nanos | mark);
     }
   }
 

@@ -47,6 +47,7 @@ class ExpirationModelTest {
     final long latest;
     final long idle;
     long end;
+    boolean isOwn;
 
     Dated(Value value, long now, long lifetime, long idle) {
       this.value = value;
@@ -110,6 +111,8 @@ class ExpirationModelTest {
     PUT,
     @Weight(8)
     PUT_WITH_TIME_TO_LIVE,
+    @Weight(15)
+    UPDATE,
     @Weight(8)
     INVALIDATE,
     INVALIDATE_ALL,
@@ -198,9 +201,18 @@ class ExpirationModelTest {
           Duration own = Duration.ofNanos(1 + random.nextLong(1L << random.nextInt(1, 42)));
           if (limited) {
             model.put(key, new Dated(value, now[0], own.toNanos(), idle));
+            model.get(key).isOwn = true;
             cache.put(key, value, own);
           } else {
             assertThatIllegalStateException().isThrownBy(() -> cache.put(key, value, own));
+          }
+        }
+        case UPDATE -> {
+          if (present != null) {
+            long left = present.isOwn ? present.latest - now[0] : lifetime;
+            model.put(key, new Dated(value, now[0], left, idle));
+            model.get(key).isOwn = present.isOwn;
+            update(cache.asMap(), key, present.value, value, random);
           }
         }
         case INVALIDATE -> {
@@ -245,6 +257,19 @@ class ExpirationModelTest {
     now[0] += 1L << 50;
     assertThat(cache.size()).isZero();
     assertThat(model).isEmpty();
+  }
+
+  /** Changes the value of a present key in one of the ways that keep an own lifetime. */
+  private static void update(
+      Map<Integer, Value> map, int key, Value old, Value next, Random random) {
+    switch (random.nextInt(6)) {
+      case 0 -> map.compute(key, (_, _) -> next);
+      case 1 -> map.computeIfPresent(key, (_, _) -> next);
+      case 2 -> map.merge(key, next, (_, given) -> given);
+      case 3 -> map.replace(key, next);
+      case 4 -> map.replace(key, old, next);
+      default -> map.replace(key, new Value(old.serial, old.weight, old.lifetime), next);
+    }
   }
 
   /** Copies a view without asking for its size. */

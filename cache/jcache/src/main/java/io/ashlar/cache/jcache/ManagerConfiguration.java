@@ -15,6 +15,8 @@ import java.io.InputStream;
 import java.io.StringReader;
 import java.net.URI;
 import java.net.URL;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -78,11 +80,28 @@ final class ManagerConfiguration {
       if (bytes.length > MAX_FILE_BYTES) {
         throw new IOException("the file is larger than 1 MiB");
       }
-      Properties file = new Properties();
-      file.load(new StringReader(new String(bytes, UTF_8).replaceFirst("^\\x{FEFF}", "")));
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      Properties file = new UniqueProperties();
+      file.load(new StringReader(text.replaceFirst("^\\x{FEFF}", "")));
       return file;
+    } catch (CharacterCodingException e) {
+      throw new CacheException(
+          "the cache configuration " + uri + " is not in UTF-8; save it in this encoding", e);
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("cannot read the cache configuration " + uri + ": " + e, e);
+    }
+  }
+
+  /** Rejects a repeated key, whose last value would otherwise win silently. */
+  private static final class UniqueProperties extends Properties {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public synchronized @Nullable Object put(Object key, Object value) {
+      if (containsKey(key)) {
+        throw new IllegalArgumentException(key + " appears twice; keep one of the lines");
+      }
+      return super.put(key, value);
     }
   }
 

@@ -137,4 +137,23 @@ class ManagerConfigurationTest {
         },
         CacheException.class);
   }
+
+  @Test
+  void rejectsARepeatedKey() throws IOException {
+    URI file = fileWith("ashlar.maximumSize=100\nashlar.maximumSize = none\n");
+
+    assertThatThrownBy(() -> read(file, new Properties()))
+        .hasMessageContaining("ashlar.maximumSize appears twice");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16"})
+  void rejectsAFileThatIsNotInUtf8(String charset) throws IOException {
+    Path file =
+        Files.write(
+            folder.resolve("caches.conf"), "ashlar.cache.Bücher.maximumSize=5".getBytes(charset));
+
+    assertThatThrownBy(() -> read(file.toUri(), new Properties()))
+        .hasMessageContaining("is not in UTF-8");
+  }
 }
