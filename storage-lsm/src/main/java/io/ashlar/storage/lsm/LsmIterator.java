@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An open iterator retains the memory and files that it reads, so it must be closed. An iterator
  * left open for a long time makes the store grow. An iterator is not thread-safe. Every method
  * throws {@link IllegalStateException} once the iterator or its store is closed.
+ *
+ * <p><b>Expiry.</b> Each seek reads the clock, and the steps after it judge all values by that
+ * time. They therefore see all or none of a batch that expires meanwhile.
  *
  * <p><b>Versions.</b> The underlying cursor iterates over all versions of all keys, newest version
  * first. Moving forward, the first version that the snapshot can see determines the value, and the
@@ -87,7 +91,12 @@ public final class LsmIterator implements AutoCloseable {
   private final long snapshot;
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
-  private final ExpiryClock clock;
+
+  /** Returns the time for a seek. */
+  private final LongSupplier time;
+
+  /** The time of the last seek, by which values count as expired. */
+  private long nowMillis;
 
   // An absent bound is an empty array and not null, because the C2 compiler of JDK 25 can hoist the
   // load of an array's length out of a loop and above its null check, which crashes the JVM.
@@ -139,6 +148,7 @@ public final class LsmIterator implements AutoCloseable {
       long snapshot,
       @Nullable MergeOperator merge,
       ExpiryClock clock,
+      LongSupplier time,
       byte @Nullable [] lower,
       byte @Nullable [] upper,
       @Nullable PrefixScan prefix) {
@@ -148,7 +158,7 @@ public final class LsmIterator implements AutoCloseable {
     this.buffers = buffers;
     this.snapshot = snapshot;
     this.merge = merge;
-    this.clock = clock;
+    this.time = time;
     hasLower = lower != null;
     hasUpper = upper != null;
     this.lower = Objects.requireNonNullElse(lower, NOTHING);
@@ -165,7 +175,7 @@ public final class LsmIterator implements AutoCloseable {
 
   /** Moves to the first key. */
   public void seekToFirst() {
-    clearPosition();
+    beginSeek();
     if (!hasLower) {
       cursor.seekToFirst();
     } else {
@@ -176,7 +186,7 @@ public final class LsmIterator implements AutoCloseable {
 
   /** Moves to the last key. */
   public void seekToLast() {
-    clearPosition();
+    beginSeek();
     if (!hasUpper) {
       cursor.seekToLast();
     } else {
@@ -191,7 +201,7 @@ public final class LsmIterator implements AutoCloseable {
    * @param target the key to search for
    */
   public void seek(byte[] target) {
-    clearPosition();
+    beginSeek();
     byte[] from = hasLower && compare(target, lower) < 0 ? lower : target;
     cursor.seek(from, 0, from.length, NEWEST);
     findForward(/* skipRememberedKey= */ false);
@@ -203,7 +213,7 @@ public final class LsmIterator implements AutoCloseable {
    * @param target the key to search for
    */
   public void seekForPrev(byte[] target) {
-    clearPosition();
+    beginSeek();
     if (hasUpper && compare(target, upper) >= 0) {
       seekBefore(upper, upper.length, NEWEST);
     } else {
@@ -344,6 +354,11 @@ public final class LsmIterator implements AutoCloseable {
     }
   }
 
+  private void beginSeek() {
+    clearPosition();
+    nowMillis = time.getAsLong();
+  }
+
   /**
    * Leaves the current entry, and returns where the cursor was. If a read then fails, the iterator
    * has no position.
@@ -365,7 +380,7 @@ public final class LsmIterator implements AutoCloseable {
     boolean isSkipping = skipRememberedKey;
     int skippedVersions = 0;
     int newerEntries = 0;
-    deadRun.begin();
+    deadRun.begin(nowMillis);
     while (cursor.isValid()) {
       boolean isVisible = Trailer.sequence(cursor.trailer()) <= snapshot;
       if (isVisible && isSkipping && isAtRememberedKey()) {
@@ -479,7 +494,7 @@ public final class LsmIterator implements AutoCloseable {
 
   /** Moves backward from the cursor to the last key with a value. */
   private void findBackward() {
-    deadRun.begin();
+    deadRun.begin(nowMillis);
     while (cursor.isValid() && !isBeforeLower()) {
       if (isAtHiddenNote()) {
         deadRun.interrupt(/* forwards= */ false);
@@ -605,7 +620,7 @@ public final class LsmIterator implements AutoCloseable {
    */
   private boolean recordIfExpired() {
     long until = BatchFormat.longAt(cursor.value(), cursor.valueOffset());
-    boolean hasExpired = clock.isOver(until);
+    boolean hasExpired = until <= nowMillis;
     if (hasExpired) {
       deadRun.expired(until);
     }

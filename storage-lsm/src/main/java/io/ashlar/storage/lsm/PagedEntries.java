@@ -26,6 +26,10 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   private final KeySpace<K, V> space;
   private final ReadOptions bounds;
   private final ScanOrder order;
+
+  /** All pages judge expiry by this time. */
+  private final long nowMillis;
+
   private final Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>();
   private int nextPageEntries = FIRST_PAGE_ENTRIES;
 
@@ -37,6 +41,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
     this.space = space;
     bounds = range.readOptions();
     this.order = order;
+    nowMillis = snapshot.holdTime();
     nextKey = order == ScanOrder.ASCENDING ? range.from() : range.to();
   }
 
@@ -50,7 +55,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   }
 
   private void readPage(byte[] from) {
-    try (LsmIterator iterator = snapshot.iterator(bounds)) {
+    try (LsmIterator iterator = snapshot.iteratorAt(nowMillis, bounds)) {
       long bytes = 0;
       if (order == ScanOrder.ASCENDING) {
         iterator.seek(from);

@@ -47,7 +47,8 @@ final class Reads {
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
   private final PrefixRule prefixRule;
-  private final ExpiryClock clock;
+  final ExpiryClock clock;
+  private final LongSupplier currentMillis;
   private final LongSupplier visible;
   final FilterStats filters = new FilterStats();
 
@@ -60,6 +61,7 @@ final class Reads {
     merge = options.mergeOperator;
     prefixRule = options.prefixRule;
     this.clock = clock;
+    currentMillis = clock::millis;
     this.visible = visible;
   }
 
@@ -146,6 +148,11 @@ final class Reads {
 
   /** Implements {@link LsmView#iterator(ReadOptions)}. */
   LsmIterator iterator(ReadOptions options, long sequence) {
+    return iterator(options, sequence, currentMillis);
+  }
+
+  /** Returns an iterator whose seeks judge expiry by the given time. */
+  LsmIterator iterator(ReadOptions options, long sequence, LongSupplier time) {
     ReadOptions bounds = boundsOf(options);
     byte[] lower = bounds.lowerBound();
     byte[] upper = bounds.upperBound();
@@ -171,7 +178,7 @@ final class Reads {
       ReadPurpose purpose = options.fillsCache() ? ReadPurpose.QUERY : ReadPurpose.SCAN;
       MergingCursor cursor = new ScanSources(state, purpose, buffers).merge(snapshot, prefix);
       return new LsmIterator(
-          tree, state, cursor, buffers, snapshot, merge, clock, lower, upper, prefix);
+          tree, state, cursor, buffers, snapshot, merge, clock, time, lower, upper, prefix);
     } catch (Throwable e) {
       state.leave();
       throw e;

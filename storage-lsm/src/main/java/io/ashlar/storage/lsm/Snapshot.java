@@ -7,15 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view of the store as it was when {@link LsmStore#snapshot} was called, regardless of later
- * writes. Only expiry still removes values from it. Creating a snapshot costs almost nothing, but
- * an open snapshot prevents compactions from dropping the old values it can see. It must be closed.
- * Iterators created from a snapshot remain usable after the snapshot is closed.
+ * writes. Only expiry still removes values from it, although never in the middle of a scan.
+ * Creating a snapshot costs almost nothing, but an open snapshot prevents compactions from dropping
+ * the old values it can see. It must be closed. Iterators created from a snapshot remain usable
+ * after the snapshot is closed.
  */
 public final class Snapshot implements LsmView, AutoCloseable {
   private final Reads reads;
   private final SnapshotList list;
   private final long sequence;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean holdsTime;
 
   /** Creates a snapshot for a sequence number that is already in the list. */
   Snapshot(Reads reads, SnapshotList list, long sequence) {
@@ -47,6 +49,21 @@ public final class Snapshot implements LsmView, AutoCloseable {
   @Override
   public LsmIterator iterator(ReadOptions options) {
     return reads.iterator(options, sequence());
+  }
+
+  /** Returns the time, and keeps the values that expire after it until this snapshot is closed. */
+  long holdTime() {
+    holdsTime = true;
+    long millis = reads.clock.hold(this);
+    if (closed.get()) {
+      reads.clock.release(this);
+    }
+    return millis;
+  }
+
+  /** Returns an iterator that judges expiry by a time from {@link #holdTime}. */
+  LsmIterator iteratorAt(long millis, ReadOptions options) {
+    return reads.iterator(options, sequence(), () -> millis);
   }
 
   /** Returns the sequence number of the newest write that the snapshot sees. */
@@ -85,6 +102,9 @@ public final class Snapshot implements LsmView, AutoCloseable {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       list.remove(sequence);
+      if (holdsTime) {
+        reads.clock.release(this);
+      }
     }
   }
 }

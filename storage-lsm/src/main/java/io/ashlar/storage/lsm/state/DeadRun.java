@@ -32,6 +32,9 @@ public final class DeadRun {
   private final ExpiryClock clock;
   private final @Nullable PrefixScan prefix;
 
+  /** The time by which the iterator judges expiry. */
+  private long nowMillis;
+
   /** The number of keys skipped since {@link #start}. */
   private int length;
 
@@ -60,8 +63,13 @@ public final class DeadRun {
     this.prefix = prefix;
   }
 
-  /** Discards the keys skipped so far. */
-  public void begin() {
+  /** Discards the keys skipped so far, and sets the time by which the iterator judges expiry. */
+  public void begin(long nowMillis) {
+    this.nowMillis = nowMillis;
+    begin();
+  }
+
+  private void begin() {
     followsRange = false;
     length = 0;
     expiryMillis = Long.MIN_VALUE;
@@ -99,15 +107,18 @@ public final class DeadRun {
   }
 
   /**
-   * Returns the recorded range that contains a key, or null if there is none. If the clock was set
-   * back so that the range has live keys again, discards it and returns null.
+   * Returns the recorded range that contains a key, or null if there is none or if it may have
+   * values that had not expired at the iterator's time. If the clock was set back so that the range
+   * has live keys again, discards it and returns null.
    */
   private DeadRanges.@Nullable Range validateRecordedRange(byte[] key, int keyLength) {
     DeadRanges.Range range = tree.deadRanges.around(key, 0, keyLength, snapshot);
-    if (range == null || clock.isOver(range.expiryMillis)) {
+    if (range == null || range.expiryMillis <= nowMillis) {
       return range;
     }
-    tree.deadRanges.discardAround(key, 0, keyLength); // The clock was ahead when it was recorded.
+    if (!clock.isOver(range.expiryMillis)) {
+      tree.deadRanges.discardAround(key, 0, keyLength); // The clock was ahead when it was recorded.
+    }
     return null;
   }
 
@@ -145,7 +156,10 @@ public final class DeadRun {
       if (tree.isActive(state.active)) {
         stopAtFirst(search, state.active.entries.cursor(), lowest, highest, this::isNewValue);
         stopAtOtherPrefix(search, lowest, highest);
-        search.end(snapshot, expiryMillis);
+        // An older iterator may still see expired values that a compaction has removed from the
+        // run.
+        long droppedUntil = Math.min(clock.droppedUntilMillis(), nowMillis);
+        search.end(snapshot, Math.max(expiryMillis, droppedUntil));
       }
     }
   }

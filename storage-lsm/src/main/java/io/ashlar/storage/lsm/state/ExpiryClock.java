@@ -2,6 +2,8 @@ package io.ashlar.storage.lsm.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -18,6 +20,10 @@ import java.util.function.LongSupplier;
  * <p><b>Steps forwards</b> take effect immediately for reads, which a correction can undo. Dropping
  * data cannot be undone. {@link #confirmedMillis} therefore accepts a step only after it has lasted
  * for ten minutes.
+ *
+ * <p><b>A reader may judge values by an earlier time</b>, so that a scan sees one moment. An
+ * iterator retains its tables, and needs nothing else. A scan that opens a new iterator for each
+ * page must {@link #hold} its time, so that no compaction drops what it still sees.
  *
  * <p>Thread-safe.
  */
@@ -47,6 +53,13 @@ public final class ExpiryClock {
   @GuardedBy("this")
   private long aheadSinceNanos;
 
+  /** The time that each holder needs. */
+  @GuardedBy("this")
+  private final Map<Object, Long> holds = new HashMap<>();
+
+  /** The latest time that {@link #confirmedMillis} has returned. Written under the lock. */
+  private volatile long droppedUntilMillis = Long.MIN_VALUE;
+
   public ExpiryClock(InstantSource source, LongSupplier nanoTime) {
     this.source = source;
     this.nanoTime = nanoTime;
@@ -72,8 +85,32 @@ public final class ExpiryClock {
     return untilMillis <= millis();
   }
 
+  /** Returns the time, and keeps the values that expire after it until {@link #release}. */
+  public synchronized long hold(Object holder) {
+    long now = millis();
+    holds.merge(holder, now, Math::min);
+    return now;
+  }
+
+  public synchronized void release(Object holder) {
+    holds.remove(holder);
+  }
+
+  /** Returns the latest expiry that a value may have had which a compaction has dropped. */
+  long droppedUntilMillis() {
+    return droppedUntilMillis;
+  }
+
   /** Returns the time in milliseconds since 1970 for a decision that cannot be undone. */
   public synchronized long confirmedMillis() {
+    long time = holds.values().stream().reduce(confirm(), Math::min);
+    long before = droppedUntilMillis;
+    droppedUntilMillis = Math.max(before, time);
+    return time;
+  }
+
+  @GuardedBy("this")
+  private long confirm() {
     long now = source.millis();
     long nanos = nanoTime.getAsLong();
     long expected = confirmedMillis + TimeUnit.NANOSECONDS.toMillis(nanos - confirmedNanos);

@@ -38,6 +38,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -586,25 +587,35 @@ class LsmStoreModelTest {
 
     /** Moves about at random, and compares each place. */
     void walk(LsmView view, StoreModel expected, RandomGenerator random, int moves) {
-      TreeMap<byte[], byte[]> map = expected.at(now);
+      UnaryOperator<TreeMap<byte[], byte[]>> bounded = UnaryOperator.identity();
       ReadOptions options = ReadOptions.ofDefaults();
       if (random.nextInt(3) == 0) {
         byte[] from = keyOf(random.nextInt(KEYS));
         byte[] to = keyOf(random.nextInt(KEYS));
         options = options.from(from).to(to);
-        map =
-            comparator().compare(from, to) < 0
-                ? new TreeMap<>(map.subMap(from, to))
-                : new TreeMap<>(comparator());
+        bounded =
+            all ->
+                comparator().compare(from, to) < 0
+                    ? new TreeMap<>(all.subMap(from, to))
+                    : new TreeMap<>(comparator());
       }
       try (LsmIterator iterator = view.iterator(options)) {
+        TreeMap<byte[], byte[]> map = bounded.apply(expected.at(now));
+        long seekTime = now;
         Map.Entry<byte[], byte[]> at = null;
         for (int i = 0; i < moves; i++) {
+          if (random.nextInt(8) == 0) {
+            now += random.nextInt(20); // Steps keep the time of the last seek.
+          }
           byte[] target = keyOf(random.nextInt(KEYS));
           Move move =
               at == null
                   ? SEEKS.get(random.nextInt(SEEKS.size()))
                   : Choices.sample(random, Move.class);
+          if (SEEKS.contains(move) && seekTime != now) {
+            seekTime = now;
+            map = bounded.apply(expected.at(now));
+          }
           switch (move) {
             case SEEK_TO_FIRST -> {
               iterator.seekToFirst();
