@@ -5,7 +5,7 @@
  * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.storage.lsm.tool {
-  requires com.fasterxml.jackson.core;
+  requires tools.jackson.core;
   requires info.picocli;
   requires io.ashlar.storage.btree;
   requires io.ashlar.storage.log;

@@ -1,30 +1,25 @@
 package io.ashlar.storage.lsm.tool;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.ashlar.storage.log.codec.CodecNote;
 import io.ashlar.storage.log.codec.Meaning;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.util.HexFormat;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 
 /** Prints names and entries, each as one line of JSON. */
 final class EntryPrinter implements AutoCloseable {
   /** Asking for errors flushes the output, so it is done only after this many lines. */
   private static final int LINES_PER_CHECK = 256;
 
-  private interface Fields {
-    void write() throws IOException;
-  }
-
   private final PrintWriter out;
   private final JsonGenerator json;
   private long lines;
   private boolean hasFailed;
 
-  EntryPrinter(PrintWriter out) throws IOException {
+  EntryPrinter(PrintWriter out) {
     this.out = out;
-    json = Text.JSON.createGenerator(out).setRootValueSeparator(null);
+    json = Text.JSON.createGenerator(ObjectWriteContext.empty(), out);
   }
 
   /** Returns whether a further line is wanted, because the output works and is below a limit. */
@@ -36,8 +31,8 @@ final class EntryPrinter implements AutoCloseable {
     printLine(
         name,
         () -> {
-          json.writeStringField("keys", note.keys().format());
-          json.writeStringField("values", note.values().format());
+          json.writeStringProperty("keys", note.keys().format());
+          json.writeStringProperty("values", note.values().format());
         });
   }
 
@@ -47,13 +42,13 @@ final class EntryPrinter implements AutoCloseable {
     printLine(
         name,
         () -> {
-          json.writeFieldName("key");
+          json.writeName("key");
           TypedJson.write(keys.decode(entry.key()), json);
           if (inputs.value().isPresent()) {
             writeValue(values, inputs.value().get());
           }
           if (!inputs.operands().isEmpty()) {
-            json.writeArrayFieldStart("operands");
+            json.writeArrayPropertyStart("operands");
             for (byte[] operand : inputs.operands()) {
               json.writeStartObject();
               writeValue(Meaning.UNKNOWN, operand); // Only the operator knows its encoding.
@@ -62,21 +57,21 @@ final class EntryPrinter implements AutoCloseable {
             json.writeEndArray();
           }
           if (entry.expiresAt().isPresent()) {
-            json.writeStringField("expiresAt", entry.expiresAt().get().toString());
+            json.writeStringProperty("expiresAt", entry.expiresAt().get().toString());
           }
         });
   }
 
   /** Bytes get a field of their own, because a stored JSON value could look like any mark. */
-  private void writeValue(Meaning meaning, byte[] bytes) throws IOException {
+  private void writeValue(Meaning meaning, byte[] bytes) {
     Notation notation =
         meaning.equals(Meaning.UNKNOWN) ? Notation.of(meaning) : Notation.of(meaning, bytes);
     Object value = notation.decode(bytes);
     if (value instanceof byte[]) {
-      json.writeStringField("valueHex", HexFormat.of().formatHex(bytes));
+      json.writeStringProperty("valueHex", HexFormat.of().formatHex(bytes));
       return;
     }
-    json.writeFieldName("value");
+    json.writeName("value");
     if (value instanceof String text && Text.isJsonLine(text)) {
       json.writeRawValue(text);
     } else {
@@ -84,23 +79,19 @@ final class EntryPrinter implements AutoCloseable {
     }
   }
 
-  private void printLine(String name, Fields fields) {
-    try {
-      json.writeStartObject();
-      json.writeStringField("name", name);
-      fields.write();
-      json.writeEndObject();
-      json.writeRaw('\n');
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private void printLine(String name, Runnable fields) {
+    json.writeStartObject();
+    json.writeStringProperty("name", name);
+    fields.run();
+    json.writeEndObject();
+    json.writeRaw('\n');
     if (++lines % LINES_PER_CHECK == 0) {
       hasFailed = out.checkError();
     }
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     json.close();
   }
 }

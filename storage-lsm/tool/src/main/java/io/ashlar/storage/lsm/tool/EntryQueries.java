@@ -92,13 +92,18 @@ final class EntryQueries {
     List<String> mismatches = new ArrayList<>();
     for (String each : name.map(List::of).orElseGet(store::names)) {
       CodecNote note = store.note(each);
-      Notation keys = Notation.of(note.keys(), firstKey(each));
+      byte[] sample = firstKey(each);
+      Notation keys = Notation.of(note.keys(), sample);
       try {
         byte[] encoded = keys.encode(leading);
         Consumer<Predicate<StoreReader.Entry>> scanner =
             name.isPresent()
                 ? visitor -> store.scan(each, encoded, visitor)
                 : visitor -> store.scanUnshared(each, encoded, visitor);
+        if (leading instanceof String && isBinary(keys, sample) && isEmpty(scanner)) {
+          throw new IllegalArgumentException(
+              "they are not text, so write them as scan prints them, as in '{\"hex\":\"00ff\"}'");
+        }
         ranges.add(new Range(each, keys, note.values(), encoded, scanner));
       } catch (IllegalArgumentException e) {
         mismatches.add(
@@ -110,6 +115,22 @@ final class EntryQueries {
       throw usageError.apply(mismatches.get(0));
     }
     return ranges;
+  }
+
+  /** Returns whether a key does not even begin with text, like a number of an unknown codec. */
+  private static boolean isBinary(Notation keys, byte[] key) {
+    return key.length > 0
+        && keys.decode(key) instanceof byte[]
+        && Text.ofPrintable(Arrays.copyOf(key, 1)).isEmpty();
+  }
+
+  private static boolean isEmpty(Consumer<Predicate<StoreReader.Entry>> scanner) {
+    AtomicBoolean isEmpty = new AtomicBoolean(true);
+    scanner.accept(_ -> {
+      isEmpty.set(false);
+      return false;
+    });
+    return isEmpty.get();
   }
 
   private Object parse(String argument) {

@@ -3,35 +3,19 @@ package io.ashlar.storage.lsm.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.btree.BTreeStore;
-import io.ashlar.storage.log.LogPosition;
-import io.ashlar.storage.log.RecordConsumer;
-import io.ashlar.storage.log.RecoveryMode;
-import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.file.FileKind;
-import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
-import io.ashlar.storage.log.segment.LogRecovery;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStats;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.entry.BatchFormat;
-import io.ashlar.storage.lsm.entry.BatchReader;
-import io.ashlar.storage.lsm.entry.Cursor;
-import io.ashlar.storage.lsm.entry.Printable;
-import io.ashlar.storage.lsm.entry.RangeTombstone;
-import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
-import io.ashlar.storage.lsm.table.ReadPurpose;
-import io.ashlar.storage.lsm.table.TableOptions;
-import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.version.Manifest;
-import io.ashlar.storage.lsm.version.VersionEdit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,14 +23,11 @@ import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -69,6 +50,15 @@ import picocli.CommandLine.Spec;
     scope = CommandLine.ScopeType.INHERIT,
     description =
         "Reads an LSM store or a B+tree store. Only list, get, scan, count and verify apply to both.",
+    subcommands = {
+      QueryCommands.ListNames.class,
+      QueryCommands.Get.class,
+      QueryCommands.Scan.class,
+      QueryCommands.Count.class,
+      FileDumps.DumpManifest.class,
+      FileDumps.DumpLog.class,
+      FileDumps.DumpTable.class
+    },
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -77,12 +67,7 @@ import picocli.CommandLine.Spec;
       "2:wrong usage"
     })
 public final class LsmTool implements Runnable {
-  private static final String DIRECTORY_HELP = "The store's directory.";
-
-  private static final String NAME_HELP =
-      "A tree or a typed view, or '' for the raw keys of an LSM store.";
-  private static final String PREFIX_HELP =
-      "The first components or characters of the keys, as in '[\"ann\"]' or ann.";
+  static final String DIRECTORY_HELP = "The store's directory.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -149,6 +134,7 @@ public final class LsmTool implements Runnable {
 
   static CommandLine commandLine(BooleanSupplier writesToAPipe) {
     return new CommandLine(new LsmTool())
+        .setExpandAtFiles(false) // A key may begin with @.
         .setExecutionStrategy(parsed -> execute(parsed, writesToAPipe))
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           if (failure instanceof StorageException || failure instanceof IOException) {
@@ -194,66 +180,6 @@ public final class LsmTool implements Runnable {
     throw new ParameterException(spec.commandLine(), "which command?");
   }
 
-  @Command(
-      name = "list",
-      description = "Prints the names of the trees or typed views, and their codecs.")
-  void list(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory)
-      throws IOException {
-    query(directory, EntryQueries::list);
-  }
-
-  @Command(name = "get", description = "Prints one entry as a line of JSON.")
-  int get(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
-      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
-      @Parameters(paramLabel = "KEY", description = "The key, as scan prints it.") String key)
-      throws IOException {
-    AtomicBoolean isFound = new AtomicBoolean();
-    query(directory, entries -> isFound.set(entries.get(name, key)));
-    if (!isFound.get()) {
-      spec.commandLine().getErr().println("'" + name + "' has no key " + key);
-    }
-    return isFound.get() ? 0 : 1;
-  }
-
-  @Command(
-      name = "scan",
-      description = "Prints entries as lines of JSON, in the order of their keys.")
-  void scan(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
-      @Parameters(paramLabel = "NAME", arity = "0..1", description = NAME_HELP + " Default: all.")
-          Optional<String> name,
-      @Option(names = "--prefix", paramLabel = "KEY", description = PREFIX_HELP)
-          Optional<String> prefix,
-      @Option(names = "--limit", paramLabel = "N", description = "Print at most this many entries.")
-          Optional<Long> limit)
-      throws IOException {
-    query(directory, entries -> entries.scan(name, prefix, limit.orElse(Long.MAX_VALUE)));
-  }
-
-  @Command(name = "count", description = "Prints the number of entries.")
-  void count(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
-      @Parameters(paramLabel = "NAME", arity = "0..1", description = NAME_HELP + " Default: all.")
-          Optional<String> name,
-      @Option(names = "--prefix", paramLabel = "KEY", description = PREFIX_HELP)
-          Optional<String> prefix)
-      throws IOException {
-    query(directory, entries -> out().println(entries.count(name, prefix)));
-  }
-
-  private void query(Path directory, Consumer<EntryQueries> query) throws IOException {
-    try (StoreReader store =
-            StoreKind.BTREE.isIn(directory)
-                ? new BTreeReader(directory)
-                : new LsmReader(open(directory, OperandCollector::new), keyComparator());
-        EntryPrinter printer = new EntryPrinter(out())) {
-      query.accept(
-          new EntryQueries(
-              store, printer, text -> new ParameterException(spec.commandLine(), text)));
-    }
-  }
-
   @Command(name = "stats", description = "Shows the levels of the tree.")
   void stats(
       @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
@@ -291,21 +217,13 @@ public final class LsmTool implements Runnable {
   private void printLog(Path directory) {
     AtomicLong bytes = new AtomicLong();
     AtomicLong entries = new AtomicLong();
-    readLog(
+    FileDumps.readLog(
         directory,
         (record, offset, length) -> {
           bytes.addAndGet(length);
           entries.addAndGet(BatchFormat.intAt(record, offset + BatchFormat.COUNT));
         });
     out().printf(Locale.ROOT, "  log %20d %12d%n", bytes.get(), entries.get());
-  }
-
-  private static RecoveryResult readLog(Path directory, RecordConsumer consumer) {
-    StoreKind.LSM.requireNoOtherIn(directory);
-    try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
-      long oldest = files.numbers(FileKind.LOG).stream().findFirst().orElse(1L);
-      return LogRecovery.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
-    }
   }
 
   @Command(name = "verify", description = "Reads every table or page, and checks all checksums.")
@@ -337,138 +255,11 @@ public final class LsmTool implements Runnable {
     out().println("what could be read is in " + target);
   }
 
-  @Command(name = "dump-manifest", description = "Shows each change to the set of tables.")
-  void dumpManifest(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
-    StoreKind.LSM.requireNoOtherIn(directory);
-    try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
-      Manifest.read(files, this::print);
-    }
-  }
-
-  private void print(VersionEdit edit) {
-    PrintWriter out = out();
-    out.println("edit");
-    if (edit.comparatorName() != null) {
-      out.println("  comparator " + edit.comparatorName());
-    }
-    if (edit.mergeOperatorName() != null) {
-      out.println("  merge operator " + edit.mergeOperatorName());
-    }
-    edit.nextFileNumber().ifPresent(number -> out.println("  new files from number " + number));
-    edit.logNumber().ifPresent(number -> out.println("  log from segment " + number));
-    edit.logEnd().ifPresent(end -> out.println("  log durable up to " + LogPosition.describe(end)));
-    edit.lastSequence().ifPresent(sequence -> out.println("  last sequence " + sequence));
-    edit.removed()
-        .forEach(
-            removal -> out.println("  - table " + removal.number() + " level " + removal.level()));
-    edit.added()
-        .forEach(addition ->
-            out.printf(
-                Locale.ROOT,
-                "  + table %d level %d: %d bytes, %d entries, %s to %s%n",
-                addition.file().number(),
-                addition.level(),
-                addition.file().sizeBytes(),
-                addition.file().entries(),
-                Printable.text(addition.file().smallest()),
-                Printable.text(addition.file().largest())));
-  }
-
-  @Command(name = "dump-wal", description = "Shows each change in the log that can be read.")
-  int dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
-    RecoveryResult result = readLog(directory, this::print);
-    if (result.corruption() != null) {
-      out().println(result.corruption());
-      return 1;
-    }
-    return 0;
-  }
-
-  private void print(byte[] record, int offset, int length) {
-    BatchReader batch = new BatchReader();
-    batch.reset(record, offset, length);
-    while (batch.next()) {
-      print(
-          batch.sequence(),
-          batch.kind(),
-          Printable.text(batch.bytes(), batch.keyOffset(), batch.keyLength()),
-          batch.bytes(),
-          batch.valueOffset(),
-          batch.valueLength());
-    }
-  }
-
-  private void print(long sequence, int kind, String key, byte[] bytes, int offset, int length) {
-    // An expiring value begins with its expiration time.
-    int expiryBytes = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
-    String value = Printable.text(bytes, offset + expiryBytes, length - expiryBytes);
-    String change =
-        switch (kind) {
-          case Trailer.PUT -> "put " + key + " = " + value;
-          case Trailer.PUT_UNTIL ->
-              "put "
-                  + key
-                  + " = "
-                  + value
-                  + " until "
-                  + Instant.ofEpochMilli(BatchFormat.longAt(bytes, offset));
-          case Trailer.MERGE -> "merge " + key + " + " + value;
-          case Trailer.DELETE_RANGE -> "delete from " + key + " to " + value;
-          default -> "delete " + key;
-        };
-    out().println(sequence + " " + change);
-  }
-
-  @Command(name = "dump-sst", description = "Shows what a table holds.")
-  void dumpTable(
-      @Parameters(paramLabel = "FILE", description = "A table: a file that ends in .sst.")
-          Path file,
-      @Option(
-              names = "--entries",
-              paramLabel = "N",
-              defaultValue = "100",
-              description = "Show at most this many entries; default: ${DEFAULT-VALUE}.")
-          int entries) {
-    TableOptions options = TableOptions.of(keyComparator()).withCodec(codec());
-    try (TableReader table = TableReader.openUncached(ReadableFile.open(file), options)) {
-      out()
-          .println(
-              table.properties().entries()
-                  + " entries, of which "
-                  + table.properties().tombstones()
-                  + " tombstones");
-      for (RangeTombstone range : table.rangeTombstones()) {
-        print(
-            range.sequence(),
-            Trailer.DELETE_RANGE,
-            Printable.text(range.from()),
-            range.to(),
-            0,
-            range.to().length);
-      }
-      Cursor cursor = table.cursor(ReadPurpose.COMPACTION);
-      cursor.seekToFirst();
-      for (int i = 0; i < entries && cursor.isValid(); i++, cursor.next()) {
-        print(
-            Trailer.sequence(cursor.trailer()),
-            Trailer.kind(cursor.trailer()),
-            Printable.text(cursor.key(), cursor.keyOffset(), cursor.keyLength()),
-            cursor.value(),
-            cursor.valueOffset(),
-            cursor.valueLength());
-      }
-      if (cursor.isValid()) {
-        out().println("and more: see --entries");
-      }
-    }
-  }
-
   private LsmStore open(Path directory) {
     return open(directory, UnknownOperator::new);
   }
 
-  private LsmStore open(Path directory, Function<String, MergeOperator> placeholder) {
+  LsmStore open(Path directory, Function<String, MergeOperator> placeholder) {
     return LsmStore.open(directory, options(directory, placeholder).readOnly(true).build());
   }
 
@@ -514,13 +305,13 @@ public final class LsmTool implements Runnable {
     }
   }
 
-  private KeyComparator keyComparator() {
+  KeyComparator keyComparator() {
     return comparator
         .map(name -> instantiate(name, KeyComparator.class))
         .orElseGet(KeyComparator::bytewise);
   }
 
-  private CompressionCodec codec() {
+  CompressionCodec codec() {
     return codec.map(name -> instantiate(name, CompressionCodec.class)).orElseGet(Compression::lz4);
   }
 
@@ -534,7 +325,7 @@ public final class LsmTool implements Runnable {
     }
   }
 
-  private PrintWriter out() {
+  PrintWriter out() {
     return spec.commandLine().getOut();
   }
 }

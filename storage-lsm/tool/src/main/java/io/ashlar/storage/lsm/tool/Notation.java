@@ -90,8 +90,8 @@ record Notation(Function<byte[], Object> decoder, Function<Object, byte[]> encod
       case INT -> Integer.valueOf(scalar(value));
       case LONG -> Long.valueOf(scalar(value));
       case DOUBLE -> Double.valueOf(scalar(value));
-      case STRING -> scalar(value);
-      case BYTES -> value instanceof byte[] ? value : StorageCodec.strings().encode(scalar(value));
+      case STRING -> string(value);
+      case BYTES -> value instanceof byte[] ? value : StorageCodec.strings().encode(string(value));
       case ID -> UUID.fromString(scalar(value));
       case INSTANT -> Instant.parse(scalar(value));
       case DATE -> LocalDate.parse(scalar(value));
@@ -103,6 +103,14 @@ record Notation(Function<byte[], Object> decoder, Function<Object, byte[]> encod
       throw new IllegalArgumentException(text + " is neither true nor false");
     }
     return text.equals("true");
+  }
+
+  private static String string(Object value) {
+    if (value instanceof TypedJson.Unquoted) {
+      throw new IllegalArgumentException(
+          "they have a string in the place of " + value + ", so write \"" + value + "\"");
+    }
+    return scalar(value);
   }
 
   private static String scalar(Object value) {

@@ -2,17 +2,21 @@ package io.ashlar.storage.lsm.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Recognizes text and JSON in stored bytes. */
 final class Text {
   static final JsonFactory JSON =
-      JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+      JsonFactory.builder()
+          .rootValueSeparator("")
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .build();
 
   private Text() {}
 
@@ -36,11 +40,11 @@ final class Text {
         || text.indexOf('\r') >= 0) {
       return false;
     }
-    try (JsonParser parser = JSON.createParser(text)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
       parser.nextToken();
       parser.skipChildren();
       return parser.currentLocation().getCharOffset() == text.length();
-    } catch (IOException malformed) {
+    } catch (JacksonException malformed) {
       return false;
     }
   }

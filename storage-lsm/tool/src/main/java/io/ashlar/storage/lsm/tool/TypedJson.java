@@ -1,12 +1,13 @@
 package io.ashlar.storage.lsm.tool;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /** Writes and parses the typed values of a {@link Notation}. Bytes are {@code {"hex":"00ff"}}. */
 final class TypedJson {
@@ -15,9 +16,19 @@ final class TypedJson {
   /** The JVM puts this character in the place of bytes that are invalid in the locale's charset. */
   private static final char UNDECODABLE = 0xFFFD;
 
+  /**
+   * A number or a boolean in its written form. Unlike a bare word, it is certainly not a string.
+   */
+  record Unquoted(String text) {
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
   private TypedJson() {}
 
-  static void write(Object value, JsonGenerator json) throws IOException {
+  static void write(Object value, JsonGenerator json) {
     switch (value) {
       case List<?> components -> {
         json.writeStartArray();
@@ -28,10 +39,12 @@ final class TypedJson {
       }
       case byte[] bytes -> {
         json.writeStartObject();
-        json.writeStringField(HEX, HexFormat.of().formatHex(bytes));
+        json.writeStringProperty(HEX, HexFormat.of().formatHex(bytes));
         json.writeEndObject();
       }
-      case Number _, Boolean _ -> json.writeObject(value);
+      case Boolean flag -> json.writeBoolean(flag);
+      case Double real -> json.writeNumber(real);
+      case Number whole -> json.writeNumber(whole.longValue());
       default -> json.writeString(value.toString());
     }
   }
@@ -51,12 +64,12 @@ final class TypedJson {
     if (argument.isEmpty() || "[{\"".indexOf(argument.charAt(0)) < 0) {
       return argument;
     }
-    try (JsonParser json = Text.JSON.createParser(argument)) {
+    try (JsonParser json = Text.JSON.createParser(ObjectReadContext.empty(), argument)) {
       json.nextToken();
       Object value = read(json);
       require(json.nextToken() == null);
       return value;
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           argument
               + " is not a key as scan prints them, such as '[\"ann\",7]', ann or '{\"hex\":\"00ff\"}'",
@@ -64,7 +77,7 @@ final class TypedJson {
     }
   }
 
-  private static Object read(JsonParser json) throws IOException {
+  private static Object read(JsonParser json) {
     if (json.hasToken(JsonToken.START_ARRAY)) {
       List<Object> components = new ArrayList<>();
       while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -73,13 +86,15 @@ final class TypedJson {
       return components;
     }
     if (json.hasToken(JsonToken.START_OBJECT)) {
-      require(HEX.equals(json.nextFieldName()) && json.nextToken() == JsonToken.VALUE_STRING);
-      byte[] bytes = HexFormat.of().parseHex(json.getText());
+      require(HEX.equals(json.nextName()) && json.nextToken() == JsonToken.VALUE_STRING);
+      byte[] bytes = HexFormat.of().parseHex(json.getString());
       require(json.nextToken() == JsonToken.END_OBJECT);
       return bytes;
     }
     require(!json.hasToken(JsonToken.VALUE_NULL));
-    return json.getText();
+    return json.hasToken(JsonToken.VALUE_STRING)
+        ? json.getString()
+        : new Unquoted(json.getString());
   }
 
   private static void require(boolean isExpected) {

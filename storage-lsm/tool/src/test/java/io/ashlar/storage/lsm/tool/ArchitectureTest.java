@@ -4,10 +4,6 @@ import io.ashlar.conventions.ModuleArchitecture;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super(
-        "io.ashlar.storage.lsm.tool",
-        "io.ashlar.storage..",
-        "picocli..",
-        "com.fasterxml.jackson.core..");
+    super("io.ashlar.storage.lsm.tool", "io.ashlar.storage..", "picocli..", "tools.jackson.core..");
   }
 }

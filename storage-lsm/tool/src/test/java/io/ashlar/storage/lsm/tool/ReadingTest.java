@@ -484,4 +484,26 @@ class ReadingTest {
         .isEmpty();
     assertThat(tool.waitFor()).isZero();
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void takesAKeyWithAnAtSignAsItIsTyped(Kind kind) {
+    write(kind, "handles", strings(), ints(), Map.of("@ann", 1, "@@ann", 2));
+
+    assertThat(run(0, "get", directory, "handles", "@@ann")).contains("\"value\":2");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectsAPrefixThatCannotMatchTheTypeOfTheKeys(Kind kind) {
+    write(kind, "events", recordKeys(EventKey.class), ints(), Map.of(new EventKey("ann", 7), 1));
+    write(
+        kind, "numbers", StorageCodec.of(longs()::encode, longs()::decode), ints(), Map.of(7L, 1));
+
+    assertThat(run(2, "count", directory, "events", "--prefix", "[7]")).contains("so write \"7\"");
+    assertThat(run(2, "count", directory, "numbers", "--prefix", "7"))
+        .contains("they are not text");
+    assertThat(run(0, "count", directory, "events", "--prefix", "bob"))
+        .isEqualToIgnoringNewLines("0");
+  }
 }
