@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <!-- Writes JSON. It is not optional, because toJson() is part of the Java API. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>

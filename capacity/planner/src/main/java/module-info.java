@@ -8,7 +8,7 @@
  */
 module io.ashlar.capacity.planner {
   requires transitive io.ashlar.capacity;
-  requires com.fasterxml.jackson.core;
+  requires tools.jackson.core;
   requires org.snakeyaml.engine;
   requires static de.siegmar.fastcsv;
   requires static info.picocli;

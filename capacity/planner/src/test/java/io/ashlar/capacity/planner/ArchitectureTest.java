@@ -9,7 +9,7 @@ class ArchitectureTest extends ModuleArchitecture {
     super(
         "io.ashlar.capacity.planner",
         "io.ashlar.capacity..",
-        "com.fasterxml.jackson.core..",
+        "tools.jackson.core..",
         "de.siegmar.fastcsv..",
         "org.snakeyaml.engine..",
         "org.dhatim.fastexcel..",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "forecast",
     mixinStandardHelpOptions = true,
-    description = "Prints growth month by month, and the dates at which limits are reached.")
+    description = "Prints growth month by month, and the dates at which maximums are reached.")
 final class ForecastCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ModelArgument argument = new ModelArgument();
@@ -22,7 +22,7 @@ final class ForecastCommand implements Callable<Integer> {
   @Parameters(
       index = "1..*",
       paramLabel = "NAME",
-      description = "Entries to follow (default: the monthly cost and those with a limit).")
+      description = "Entries to follow (default: the monthly cost and those with a maximum).")
   private List<String> names = new ArrayList<>();
 
   @Override

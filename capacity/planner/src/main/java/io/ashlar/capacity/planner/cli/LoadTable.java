@@ -10,8 +10,14 @@ import io.ashlar.capacity.planner.text.TextFile;
 import io.ashlar.capacity.scalability.LoadPoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,12 +28,38 @@ import java.util.stream.Stream;
  * confused. Other columns, rows above the header, empty rows and comments are skipped.
  */
 final class LoadTable {
+  /**
+   * Titles that can mean something else are missing, such as {@code n}, {@code x} and {@code ops}.
+   */
   private static final String LOAD_NAMES =
-      "(numberof|concurrent|virtual|active)?(v?users|vus|threads|clients|connections|workers|nodes"
-          + "|processors|cpus|cores)|concurrency|n";
+      "load|concurrency|(numberof|concurrent|virtual|active)?"
+          + "(v?users|vus|threads|clients|connections|conns|workers|nodes|processors|cpus|cores)";
+
   private static final String THROUGHPUT_NAMES =
-      "tput|[tqr]ps|ops|x|xn|(req|reqs|requests|ops|operations|transactions|queries)"
-          + "(per)?(s|sec|second)";
+      "throughput|tput|[tqr]ps"
+          + "|(req|reqs|requests|ops|operations|transactions|queries)(pers|(per)?sec(ond)?)";
+
+  /**
+   * How to find one of the two columns.
+   *
+   * @param role {@code load} or {@code throughput}, which is also the name of its option
+   * @param synonyms the usual titles, as {@link #lettersOf} returns them
+   * @param title the title that the user has named instead
+   */
+  private record Column(String role, String synonyms, Optional<String> title) {
+    List<Integer> candidatesIn(CsvRecord row) {
+      return IntStream.range(0, row.getFieldCount())
+          .filter(i -> matches(cell(row, i)))
+          .boxed()
+          .toList();
+    }
+
+    private boolean matches(String cell) {
+      return title.isPresent()
+          ? cell.equalsIgnoreCase(title.get().strip())
+          : lettersOf(cell).matches(synonyms);
+    }
+  }
 
   /** A spreadsheet's error in the first column, which without quotes would begin a comment. */
   private static final Pattern LEADING_ERROR =
@@ -51,32 +83,85 @@ final class LoadTable {
   private final boolean hasDecimalComma;
   private final boolean hasDecimalPoint;
 
-  private LoadTable(Path file, char separator, List<CsvRecord> headerAndRows) {
+  private LoadTable(
+      Path file, char separator, List<CsvRecord> headerAndRows, Column load, Column throughput) {
     this.file = file;
     this.separator = separator;
     header = headerAndRows.get(0);
     rows = headerAndRows.subList(1, headerAndRows.size());
-    loadColumn = onlyColumn("load", LOAD_NAMES);
-    throughputColumn = onlyColumn("throughput", THROUGHPUT_NAMES);
+    loadColumn = only(load);
+    throughputColumn = only(throughput);
+    if (loadColumn == throughputColumn) {
+      throw invalid(header, "one column cannot be both the load and the throughput");
+    }
     hasDecimalComma = numbers().anyMatch(DECIMAL_COMMA.asMatchPredicate());
     hasDecimalPoint = numbers().anyMatch(DECIMAL_POINT.asMatchPredicate());
   }
 
-  /** {@return the rows in file order} A bad row is an {@link InputFileException} with its line. */
-  static List<LoadPoint> read(Path file) throws IOException {
+  /**
+   * Finds the table of a file. A problem is an {@link InputFileException} with its line.
+   *
+   * @param loadTitle the title of the load's column, or empty for a usual one
+   * @param throughputTitle the same for the throughput
+   */
+  static LoadTable read(Path file, Optional<String> loadTitle, Optional<String> throughputTitle)
+      throws IOException {
+    Column load = new Column("load", LOAD_NAMES, loadTitle);
+    Column throughput = new Column("throughput", THROUGHPUT_NAMES, throughputTitle);
     String text = TextFile.read(file);
     for (char separator : new char[] {',', ';', '\t'}) {
       List<CsvRecord> table =
-          records(text, separator).stream().dropWhile(row -> !isHeader(row)).toList();
+          records(text, separator).stream()
+              .dropWhile(
+                  row -> load.candidatesIn(row).isEmpty() || throughput.candidatesIn(row).isEmpty())
+              .toList();
       if (!table.isEmpty()) {
-        LoadTable loads = new LoadTable(file, separator, table);
-        return loads.rows.stream().map(loads::point).toList();
+        return new LoadTable(file, separator, table, load, throughput);
       }
     }
     throw new InputFileException(
         file.toString(),
         1,
-        "no row is a header that names the two columns; write load,throughput above them");
+        "no row is a header that names the two columns; write %s,%s above them, or name them with --load and --throughput"
+            .formatted(loadTitle.orElse("load"), throughputTitle.orElse("throughput")));
+  }
+
+  /** {@return a sentence that names the two columns} */
+  String describeColumns() {
+    return "Columns: \"%s\" is the load, and \"%s\" is the throughput."
+        .formatted(cell(header, loadColumn), cell(header, throughputColumn));
+  }
+
+  /** {@return the rows in file order} A bad row is an {@link InputFileException} with its line. */
+  List<LoadPoint> points() {
+    List<LoadPoint> points = rows.stream().map(this::point).toList();
+    IntStream.range(0, header.getFieldCount())
+        .filter(column -> column != loadColumn && column != throughputColumn)
+        .forEach(this::requireOneWorkload);
+    return points;
+  }
+
+  /** Rejects a column of words that divides the rows into several series over the same loads. */
+  private void requireOneWorkload(int column) {
+    Map<String, Set<String>> loadsByLabel = new LinkedHashMap<>();
+    for (CsvRecord row : rows) {
+      loadsByLabel
+          .computeIfAbsent(cell(row, column), _ -> new HashSet<>())
+          .add(cell(row, loadColumn));
+    }
+    Collection<Set<String>> series = loadsByLabel.values();
+    long allLoads = series.stream().flatMap(Set::stream).distinct().count();
+    boolean areWords =
+        loadsByLabel.keySet().stream()
+            .allMatch(label -> label.chars().anyMatch(Character::isLetter));
+    if (areWords
+        && series.stream().filter(loads -> 2L * loads.size() > allLoads && loads.size() > 1).count()
+            > 1) {
+      throw invalid(
+          header,
+          "the column %s divides the rows into the series %s, and one curve cannot fit several workloads; keep the rows of one, or delete the column if they are repetitions"
+              .formatted(cell(header, column), loadsByLabel.keySet()));
+    }
   }
 
   @SuppressWarnings("removal") // With the wrong separator, text follows each closing quote.
@@ -94,33 +179,21 @@ final class LoadTable {
     }
   }
 
-  private static boolean isHeader(CsvRecord row) {
-    return !columns(row, "load", LOAD_NAMES).isEmpty()
-        && !columns(row, "throughput", THROUGHPUT_NAMES).isEmpty();
-  }
-
-  /** Returns the columns with a name, or else those with one of its synonyms. */
-  private static List<Integer> columns(CsvRecord row, String name, String synonyms) {
-    List<Integer> named = columns(row, name);
-    return named.isEmpty() ? columns(row, synonyms) : named;
-  }
-
-  private static List<Integer> columns(CsvRecord row, String names) {
-    return IntStream.range(0, row.getFieldCount())
-        .filter(column -> lettersOf(row.getField(column)).matches(names))
-        .boxed()
-        .toList();
-  }
-
   /** Returns a title without its case, its punctuation, and a unit in brackets. */
   private static String lettersOf(String title) {
-    return title.toLowerCase(Locale.ROOT).replaceAll("[(\\[].*|[^\\p{L}\\p{N}]", "");
+    return title
+        .toLowerCase(Locale.ROOT)
+        .replace("/", "per")
+        .replaceAll("[(\\[].*|[^\\p{L}\\p{N}]", "");
   }
 
-  private int onlyColumn(String name, String synonyms) {
-    List<Integer> found = columns(header, name, synonyms);
+  private int only(Column column) {
+    List<Integer> found = column.candidatesIn(header);
     if (found.size() > 1) {
-      throw invalid(header, "several columns could be the " + name + "; name one of them " + name);
+      throw invalid(
+          header,
+          "several columns could be the %s: %s; name one with --%1$s, or rename the others"
+              .formatted(column.role(), found.stream().map(each -> cell(header, each)).toList()));
     }
     return found.get(0);
   }

@@ -41,6 +41,15 @@ final class UslCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "A CSV file with the columns load and throughput.")
   private Path file = Path.of("");
 
+  @Option(names = "--load", paramLabel = "TITLE", description = "The column of the load.")
+  private Optional<String> loadTitle = Optional.empty();
+
+  @Option(
+      names = "--throughput",
+      paramLabel = "TITLE",
+      description = "The column of the throughput.")
+  private Optional<String> throughputTitle = Optional.empty();
+
   @Option(
       names = "--predict",
       paramLabel = "LOAD",
@@ -63,12 +72,15 @@ final class UslCommand implements Callable<Integer> {
           spec.commandLine(), "--predict=" + predictions + " must be at least 1");
     }
     OutputFile.checkDistinct(file, svgFile);
-    ScalabilityAnalysis analysis = analyze(LoadTable.read(file));
+    LoadTable table = LoadTable.read(file, loadTitle, throughputTitle);
+    ScalabilityAnalysis analysis = analyze(table.points());
     if (svgFile.isPresent()) {
       String title = String.valueOf(file.getFileName()).replaceFirst("\\.[a-z]+$", "");
       OutputFile.write(svgFile.get(), ScalabilityChart.file(analysis, title));
     }
     PrintWriter out = spec.commandLine().getOut();
+    out.println(table.describeColumns());
+    out.println();
     printPoints(out, analysis);
     printFit(out, analysis);
     for (int load : predictions) {

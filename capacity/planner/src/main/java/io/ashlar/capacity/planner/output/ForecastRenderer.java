@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Renders the monthly values of entries, and the dates at which they reach their limits. */
 public final class ForecastRenderer {
   static final List<String> LIMIT_COLUMNS =
-      List.of("entry", "limit", "5 % by", "50 % by", "95 % by", "at the end");
+      List.of("entry", "maximum", "5 % by", "50 % by", "95 % by", "at the end");
 
   private static final int LABEL_STEPS = 6;
   private static final double WIDTH = 760;
@@ -64,7 +64,7 @@ public final class ForecastRenderer {
   static String limitsText(Plan plan) {
     List<List<String>> rows = new ArrayList<>(List.of(LIMIT_COLUMNS));
     rows.addAll(limits(plan));
-    return "Probability that a limit is reached\n" + alignColumns(rows);
+    return "Probability that a maximum is reached\n" + alignColumns(rows);
   }
 
   /** {@return a row of {@link #LIMIT_COLUMNS} for each limit} */
@@ -181,7 +181,7 @@ public final class ForecastRenderer {
           "start",
           LEFT + 6,
           y.applyAsDouble(plan.inMonth(limit, 0)) - 6,
-          "limit " + plan.value(limit).shown().text());
+          "maximum " + plan.value(limit).shown().text());
     }
     String legend = plan.isUncertain(name) ? "Median and 90 % interval." : "";
     return svg.text("soft", "start", LEFT, HEIGHT - 10, legend);

@@ -119,7 +119,7 @@ public final class HtmlReport {
     section("Month by month", ForecastRenderer.pictures(plan));
     List<List<String>> limits = ForecastRenderer.limits(plan);
     if (!limits.isEmpty()) {
-      add("<h2>Probability that a limit is reached</h2>\n<div class=\"wide\"><table>");
+      add("<h2>Probability that a maximum is reached</h2>\n<div class=\"wide\"><table>");
       row("th", ForecastRenderer.LIMIT_COLUMNS);
       limits.forEach(limit -> row("td", limit));
       add("</table></div>");

@@ -1,19 +1,20 @@
 package io.ashlar.capacity.planner.output;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
 import io.ashlar.capacity.planner.plan.Plan;
 import io.ashlar.capacity.planner.plan.SampleSummary;
+import io.ashlar.capacity.planner.plan.Timeline;
 import io.ashlar.capacity.planner.plan.Value;
 import io.ashlar.capacity.planner.plan.Warnings;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.stream.IntStream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
 
 /** Writes a model as JSON, for other programs. {@code docs/guide.md} describes the fields. */
 public final class JsonReport {
@@ -29,32 +30,37 @@ public final class JsonReport {
 
   public static String write(Plan plan) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-      Separators separators =
-          Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER);
-      json.setPrettyPrinter(
-          new DefaultPrettyPrinter(separators).withObjectIndenter(new DefaultIndenter("  ", "\n")));
+    try (JsonGenerator json = new JsonFactory().createGenerator(new Indented(), text)) {
       new JsonReport(plan, json).writePlan();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return text + "\n";
   }
 
-  private void writePlan() throws IOException {
+  /** Indents with line feeds on every system. */
+  private static final class Indented extends ObjectWriteContext.Base {
+    @Override
+    public PrettyPrinter getPrettyPrinter() {
+      Separators separators =
+          Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER);
+      return new DefaultPrettyPrinter(separators)
+          .withObjectIndenter(new DefaultIndenter("  ", "\n"));
+    }
+  }
+
+  private void writePlan() {
     json.writeStartObject();
-    json.writeNumberField("schemaVersion", SCHEMA_VERSION);
-    json.writeStringField("model", plan.heading().title());
-    json.writeStringField("file", plan.heading().file());
-    json.writeArrayFieldStart("values");
+    json.writeNumberProperty("schemaVersion", SCHEMA_VERSION);
+    json.writeStringProperty("model", plan.heading().title());
+    json.writeStringProperty("file", plan.heading().file());
+    json.writeArrayPropertyStart("values");
     for (Value value : plan.values().values()) {
       writeValue(value);
     }
     json.writeEndArray();
-    json.writeNumberField("trials", plan.sampling().trials());
-    json.writeNumberField("seed", plan.sampling().seed());
+    json.writeNumberProperty("trials", plan.sampling().trials());
+    json.writeNumberProperty("seed", plan.sampling().seed());
     writeLimits();
-    json.writeArrayFieldStart("warnings");
+    json.writeArrayPropertyStart("warnings");
     for (String warning : Warnings.of(plan)) {
       json.writeString(warning);
     }
@@ -62,30 +68,33 @@ public final class JsonReport {
     json.writeEndObject();
   }
 
-  private void writeLimits() throws IOException {
-    json.writeArrayFieldStart("limits");
+  private void writeLimits() {
+    json.writeArrayPropertyStart("limits");
     for (Map.Entry<String, String> limit : plan.heading().timeline().limits().entrySet()) {
       json.writeStartObject();
-      json.writeStringField("name", limit.getKey());
-      json.writeStringField("limit", limit.getValue());
+      json.writeStringProperty("name", limit.getKey());
+      json.writeStringProperty("limit", limit.getValue());
       writeNumbers("probabilityByMonth", plan.simulation().reached(limit.getKey()));
       json.writeEndObject();
     }
     json.writeEndArray();
   }
 
-  private void writeValue(Value value) throws IOException {
+  private void writeValue(Value value) {
     String name = value.entry().name();
     double unit = value.shown().factor();
     json.writeStartObject();
-    json.writeStringField("name", name);
-    json.writeStringField("kind", value.entry().isInput() ? "input" : "result");
-    json.writeStringField("group", value.entry().group());
+    json.writeStringProperty("name", name);
+    json.writeStringProperty("kind", value.entry().isInput() ? "input" : "result");
+    String group = value.entry().group();
+    // Programs may select this group by its name, which belongs to the schema.
+    json.writeStringProperty(
+        "group", group.equals(Timeline.LIMITS_GROUP) ? "Limits of the forecast" : group);
     writeNumber("value", value.shown().number());
-    json.writeStringField("unit", value.shown().unit());
+    json.writeStringProperty("unit", value.shown().unit());
     writeNumber("baseValue", value.quantity().value());
-    json.writeStringField("baseUnit", value.quantity().dimension().baseUnit());
-    json.writeStringField("text", value.shown().text());
+    json.writeStringProperty("baseUnit", value.quantity().dimension().baseUnit());
+    json.writeStringProperty("text", value.shown().text());
     if (plan.isUncertain(name)) {
       writeSpread(RangeFormatter.spread(plan, value), unit);
     }
@@ -97,45 +106,45 @@ public final class JsonReport {
               .toArray());
     }
     if (!value.entry().isInput()) {
-      json.writeStringField("formula", value.entry().formulaText());
+      json.writeStringProperty("formula", value.entry().formulaText());
     }
     if (!value.entry().note().isEmpty()) {
-      json.writeStringField("note", value.entry().note());
+      json.writeStringProperty("note", value.entry().note());
     }
     if (!value.entry().source().isEmpty()) {
-      json.writeStringField("source", value.entry().source());
+      json.writeStringProperty("source", value.entry().source());
     }
-    json.writeNumberField("line", value.entry().line());
+    json.writeNumberProperty("line", value.entry().line());
     json.writeEndObject();
   }
 
-  private void writeSpread(SampleSummary spread, double unit) throws IOException {
+  private void writeSpread(SampleSummary spread, double unit) {
     writeNumber("p5", spread.low() / unit);
     writeNumber("median", spread.median() / unit);
     writeNumber("p95", spread.high() / unit);
     writeNumber("mean", spread.mean() / unit);
     if (!(spread.low() <= spread.mean() && spread.mean() <= spread.high())
         && spread.low() < spread.high()) {
-      json.writeStringField(
+      json.writeStringProperty(
           "warning", "extreme trials dominate the mean; write shares in % to cap them");
     }
   }
 
-  private void writeNumbers(String field, double[] values) throws IOException {
-    json.writeArrayFieldStart(field);
+  private void writeNumbers(String field, double[] values) {
+    json.writeArrayPropertyStart(field);
     for (double value : values) {
       writeNumber(value);
     }
     json.writeEndArray();
   }
 
-  private void writeNumber(String field, double value) throws IOException {
-    json.writeFieldName(field);
+  private void writeNumber(String field, double value) {
+    json.writeName(field);
     writeNumber(value);
   }
 
   /** Writes {@code null} for a number that is not finite, such as an unbounded interval. */
-  private void writeNumber(double value) throws IOException {
+  private void writeNumber(double value) {
     if (!Double.isFinite(value)) {
       json.writeNull();
     } else if (value == Math.rint(value) && Math.abs(value) < 1e15) {

@@ -203,7 +203,7 @@ public final class WorkbookWriter {
     }
     List<List<String>> limits = ForecastRenderer.limits(plan);
     if (!limits.isEmpty()) {
-      writeGroupRow(sheet, ++row, "Probability that a limit is reached", 6);
+      writeGroupRow(sheet, ++row, "Probability that a maximum is reached", 6);
       writeHeaderRow(sheet, ++row, ForecastRenderer.LIMIT_COLUMNS.toArray(String[]::new));
       for (List<String> limit : limits) {
         row++;

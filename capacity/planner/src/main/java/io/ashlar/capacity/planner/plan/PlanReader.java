@@ -155,7 +155,7 @@ public final class PlanReader {
             if (value.isText() && names.contains(value.text())) {
               limits.put(name, value.text());
             } else {
-              addEntry(name + "_limit", value, true, "Limits of the forecast");
+              addEntry(name + "_limit", value, true, Timeline.LIMITS_GROUP);
               limits.put(name, name + "_limit");
             }
           });

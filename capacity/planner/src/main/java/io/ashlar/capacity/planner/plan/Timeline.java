@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param limits name of the input that holds the limit, by the name of the entry that it limits
  */
 public record Timeline(double bills, @Nullable YearMonth start, Map<String, String> limits) {
+  /** The group of the inputs that hold the values of the limits. */
+  public static final String LIMITS_GROUP = "Maximums of the forecast";
+
   /**
    * {@return the name of a month, such as {@code 2027-03} or {@code month 3}, by its index from 0}
    */

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.capacity.planner.CapacityModel;
+import io.ashlar.capacity.scalability.LoadPoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -268,7 +271,37 @@ class CapacityAppTest {
         Files.writeString(folder.resolve("a.csv"), "load,throughput\n1,100\n2,190.5\n4,1340");
     Path file = Files.writeString(folder.resolve("b.csv"), saved.replace('|', '\n'));
 
-    assertThat(LoadTable.read(file)).isEqualTo(LoadTable.read(clean));
+    assertThat(pointsOf(file)).isEqualTo(pointsOf(clean));
+  }
+
+  private static List<LoadPoint> pointsOf(Path file) throws IOException {
+    return LoadTable.read(file, Optional.empty(), Optional.empty()).points();
+  }
+
+  @Test
+  void readsTheColumnsThatOptionsNameAndSaysWhichItHasUsed() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("ab.csv"),
+            "n,c,Req #/s,run\n1000,1,100,1\n2000,2,190,1\n4000,4,340,1\n4000,4,345,2\n");
+
+    assertThat(run("usl", file.toString(), "--load", "C", "--throughput", "Req #/s")).isZero();
+
+    assertThat(out.toString())
+        .startsWith("Columns: \"c\" is the load, and \"Req #/s\" is the throughput.");
+    assertThat(run("usl", file.toString(), "--load", "c", "--throughput", "c")).isOne();
+  }
+
+  @Test
+  void callsALimitAMaximum() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("m.yaml"),
+            "inputs: {uptime: 99 %}\nresults: {ratio: uptime}\nlimits: {uptime: 99.9 %}");
+
+    assertThat(run("forecast", file.toString())).as(err::toString).isZero();
+
+    assertThat(out.toString()).contains("a maximum is reached").doesNotContain("limit");
   }
 
   @ParameterizedTest
@@ -279,6 +312,11 @@ class CapacityAppTest {
         "load,throughput|#DIV/0!,100|2,190 > :2: #DIV/0!,100: '#DIV/0!' is not a number",
         "load;throughput|1;100|#N/A;190 > :3: #N/A;190: '#N/A' is not a number",
         "load,throughput,|1,100,5 > :2: 1,100,5: the row has more cells than the header",
+        "n,c,rps|1000,1,100 > :1: no row is a header",
+        "users,reqs|1,100 > :1: no row is a header",
+        "clients,tps,Load (1 min)|1,9,1 > :1: clients,tps,Load (1 min): several columns could be",
+        "threads,conns,req/s|1,1,100 > :1: threads,conns,req/s: several columns could be the load",
+        "mix,users,tps|r,1,5|r,2,9|w,1,1|w,2,2 > :1: mix,users,tps: the column mix divides",
         "users,threads,rps|1,1,100 > :1: users,threads,rps: several columns could be the load",
         "load,throughput,note|1,100,\"a|2,190,b > :2: 1,100,a: a quotation mark is not closed"
       })

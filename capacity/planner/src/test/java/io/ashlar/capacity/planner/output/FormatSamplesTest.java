@@ -2,9 +2,6 @@ package io.ashlar.capacity.planner.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ashlar.capacity.planner.CapacityModel;
 import io.ashlar.conventions.FormatSample;
 import java.io.IOException;
@@ -14,6 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Scripts read the JSON that an earlier build has written; see {@code docs/compatibility.md}. */
 class FormatSamplesTest {
@@ -53,12 +54,12 @@ class FormatSamplesTest {
   /** Returns each scalar by its JSON pointer. */
   private static Map<String, Object> fieldsOf(String json) throws IOException {
     Map<String, Object> fields = new TreeMap<>();
-    try (JsonParser parser = new JsonFactory().createParser(json)) {
+    try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), json)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token.isScalarValue()) {
           fields.put(
-              parser.getParsingContext().pathAsPointer().toString(),
-              token.isNumeric() ? (Object) parser.getDoubleValue() : parser.getText());
+              parser.streamReadContext().pathAsPointer().toString(),
+              token.isNumeric() ? (Object) parser.getDoubleValue() : parser.getString());
         }
       }
     }
