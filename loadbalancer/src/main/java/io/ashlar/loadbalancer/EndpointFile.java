@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,8 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>Options other than {@code weight}, {@code zone} and {@code priority} are metadata. Those three
- * ignore case. The file is in UTF-8, and has at most 16 MiB. Every rejection names the file, the
- * line and the reason.
+ * ignore case, and take no quotation marks. The file is in UTF-8, and has at most 16 MiB. Every
+ * rejection names the file, the line and the reason.
  */
 final class EndpointFile implements Callable<List<Endpoint>> {
   /**
@@ -40,6 +41,11 @@ final class EndpointFile implements Callable<List<Endpoint>> {
   /** Commas may be part of metadata, but must not hide an option or end up in a zone. */
   private static final Pattern JOINED_OPTIONS =
       Pattern.compile(".*[,;]" + OWN_OPTION + "=.*|" + OWN_OPTION + "=.*[,;](.*=.*)?");
+
+  /**
+   * Quotation marks, a comment or an invisible character, none of which a name is meant to have.
+   */
+  private static final Pattern STRAY_CHARACTER = Pattern.compile("[\"'`#\\p{Pi}\\p{Pf}\\p{Cf}]");
 
   private static final int MAX_FILE_BYTES = 16 << 20;
 
@@ -58,7 +64,10 @@ final class EndpointFile implements Callable<List<Endpoint>> {
     int number = 0;
     for (String line : lines()) {
       number++;
-      String text = (line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line).strip();
+      String text =
+          (line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line)
+              .replaceAll("\\h", " ")
+              .strip();
       if (!text.isEmpty() && !text.startsWith("#")) {
         try {
           Endpoint endpoint = endpoint(text);
@@ -100,6 +109,7 @@ final class EndpointFile implements Callable<List<Endpoint>> {
       }
       String name = words[i].substring(0, equals);
       name = name.matches(OWN_OPTION) ? name.toLowerCase(Locale.ROOT) : name;
+      requireAsMeant(name, words[i]);
       if (options.put(name, words[i].substring(equals + 1)) != null) {
         throw new IllegalArgumentException("option " + name + " appears twice");
       }
@@ -109,6 +119,25 @@ final class EndpointFile implements Callable<List<Endpoint>> {
     String zone = options.remove("zone");
     return new Endpoint(
         words[0], address(words[1]), weight, zone == null ? "" : zone, priority, options);
+  }
+
+  /** Rejects an option that would silently become another zone, or metadata. */
+  private static void requireAsMeant(String name, String option) {
+    boolean isOwn = name.matches(OWN_OPTION);
+    if (STRAY_CHARACTER.matcher(isOwn ? option : name).find()) {
+      throw new IllegalArgumentException(
+          "write " + option + " without quotation marks, comments or invisible characters");
+    }
+    for (String own : List.of("weight", "zone", "priority")) {
+      if (!isOwn && Arrays.equals(sortedLetters(name), sortedLetters(own))) {
+        throw new IllegalArgumentException(
+            "option " + name + " would be metadata; did you mean " + own + "?");
+      }
+    }
+  }
+
+  private static int[] sortedLetters(String word) {
+    return word.toLowerCase(Locale.ROOT).chars().sorted().toArray();
   }
 
   private static int number(Map<String, String> options, String name, int otherwise) {

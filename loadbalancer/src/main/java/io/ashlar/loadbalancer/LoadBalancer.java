@@ -591,6 +591,11 @@ public final class LoadBalancer implements AutoCloseable {
     return cluster.view().policy();
   }
 
+  /** {@return whether the current policy chooses by the hash of a key, as a ring does} */
+  public boolean hashesKeys() {
+    return cluster.hashesKeys();
+  }
+
   /**
    * Sends no new calls to an endpoint until {@link #undrain}. Running calls continue. The endpoint
    * is drained when its member has no more calls {@linkplain Member#inFlight() in flight}. The

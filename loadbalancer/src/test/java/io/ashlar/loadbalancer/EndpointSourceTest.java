@@ -118,6 +118,14 @@ class EndpointSourceTest {
     assertThatThrownBy(new EndpointFile(list)::call).hasMessageContaining("larger than 16 MiB");
   }
 
+  @Test
+  void noBreakSpaceSeparatesOptions(@TempDir Path saved) throws IOException {
+    Path list = Files.writeString(saved.resolve("list"), "a a:80 zone=eu\u00a0weight=0\u00a0");
+
+    assertThat(new EndpointFile(list).call())
+        .containsExactly(Endpoint.of("a", "a", 80).withWeight(0).withZone("eu"));
+  }
+
   /** Every rejection names the file, the line and the reason. */
   @ParameterizedTest
   @CsvSource(
@@ -139,6 +147,13 @@ class EndpointSourceTest {
         "b stock:8080 zone=eu,weight=0    | separate the options in zone=eu,weight=0 by spaces",
         "b stock:8080 zone=eu, weight=0   | separate the options in zone=eu, by spaces",
         "b stock:8080 Weight=0 weight=1   | option weight appears twice",
+        "b stock:8080 zone=\"eu\"          | without quotation marks",
+        "b stock:8080 zone=“eu”           | without quotation marks",
+        "b stock:8080 \"zone=eu\"          | without quotation marks",
+        "b stock:8080 zone=eu#old         | write zone=eu#old without",
+        "b stock:8080 zone=eu\u200b        | invisible characters",
+        "b stock:8080 wieght=0            | did you mean weight?",
+        "b stock:8080 height=3 note=it's  | ",
         "b stock:8080 heavy               | option heavy is not name=value",
         "b stock:8080 weight=x            | weight=x is not a whole number",
         "b stock:8080 weight=1 weight=2   | option weight appears twice",

@@ -20,4 +20,12 @@ public interface BalancingPolicy {
    *     snapshot
    */
   Picker picker(ClusterSnapshot snapshot);
+
+  /**
+   * {@return whether this policy chooses by the hash of a key} It then chooses at random for a call
+   * without one, so clients whose calls have no key reject it. Default: false.
+   */
+  default boolean hashesKeys() {
+    return false;
+  }
 }

@@ -30,6 +30,11 @@ final class BoundedRingPolicy implements BalancingPolicy {
   }
 
   @Override
+  public boolean hashesKeys() {
+    return true;
+  }
+
+  @Override
   public Picker picker(ClusterSnapshot snapshot) {
     Placement<Endpoint> placement = ring.placement(snapshot);
     return placement instanceof HashRing<Endpoint> table

@@ -52,6 +52,11 @@ final class PlacementPolicy implements BalancingPolicy {
   }
 
   @Override
+  public boolean hashesKeys() {
+    return true;
+  }
+
+  @Override
   public Picker picker(ClusterSnapshot snapshot) {
     Placement<Endpoint> latest = placement(snapshot);
     return latest == null

@@ -34,10 +34,9 @@ public final class KeylessPolicies {
    */
   public static LoadBalancer build(LoadBalancerBuilder builder) {
     LoadBalancer balancer = builder.build();
-    String name = balancer.policy();
-    if (HASHING.contains(name)) {
+    if (balancer.hashesKeys()) {
       balancer.close();
-      throw needsAKey(name);
+      throw needsAKey(balancer.policy());
     }
     return balancer;
   }
