@@ -23,6 +23,7 @@ tests:
       - {series: 'ashlar_rpc_client_errors_total', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_rpc_client_duration_seconds_count', values: 0+50x59 3000+50x119 9000+50x480}
       - {series: 'ashlar_rpc_server_duration_seconds_bucket{le="1.0"}', values: 0+50x59 3000+0x119 3000+50x480}
+      - {series: 'ashlar_rpc_client_endpoint_connected', values: 1x59 0x119 1x480}
       - {series: 'ashlar_raft_leader_known', values: 1x59 0x119 1x480}
       - {series: 'ashlar_raft_failed', values: 0x59 1x119 0x480}
       - {series: 'ashlar_raft_snapshots_total{outcome="failure"}', values: 0+0x59 0+1x119 120+0x480}
@@ -69,6 +70,7 @@ tests:
           - {labels: '{alertname="AccessLogLinesLost"}', value: 1}
           - {labels: '{alertname="RpcServerErrors"}', value: 1}
           - {labels: '{alertname="RpcClientErrors"}', value: 1}
+          - {labels: '{alertname="RpcServerDisconnected"}', value: 1}
           - {labels: '{alertname="RpcSlow"}', value: 1}
           - {labels: '{alertname="RaftWithoutLeader"}', value: 1}
           - {labels: '{alertname="RaftMemberFailed"}', value: 1}

@@ -27,6 +27,14 @@ groups:
           summary: "{{ $labels.method }} fails in {{ $labels.job }}"
           runbook_url: docs/monitoring/runbooks.md#rpcclienterrors
 
+      - alert: RpcServerDisconnected
+        expr: min by (job, name, endpoint) (ashlar_rpc_client_endpoint_connected) == 0
+        for: 2m # A restart takes less.
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} has no connection to {{ $labels.endpoint }}"
+          runbook_url: docs/monitoring/runbooks.md#rpcserverdisconnected
+
       - alert: RpcSlow
         expr: |
           (    1 - sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_bucket{le="1.0"}[1h])) / sum by (job, method) (rate(ashlar_rpc_server_duration_seconds_count[1h])) > 14.4 * 0.01

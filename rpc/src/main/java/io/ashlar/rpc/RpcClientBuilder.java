@@ -94,7 +94,8 @@ public final class RpcClientBuilder {
   /**
    * Configures how calls are balanced across servers. Default: the options of {@link LoadBalancer}.
    *
-   * @param options customizes a builder whose name, endpoint source and time source are already set
+   * @param options customizes a builder whose name, endpoint source and time source are already
+   *     set. Calls have no key, so {@link #build} rejects a policy that hashes one
    * @return this builder
    */
   public RpcClientBuilder balancing(UnaryOperator<LoadBalancerBuilder> options) {

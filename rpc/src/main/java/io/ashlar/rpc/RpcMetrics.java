@@ -2,6 +2,7 @@ package io.ashlar.rpc;
 
 import io.ashlar.resilience.meter.MeterSet;
 import io.ashlar.rpc.call.CallStats;
+import io.ashlar.rpc.client.Servers;
 import io.ashlar.rpc.server.MemoryBudget;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -42,12 +43,19 @@ import org.jspecify.annotations.Nullable;
  *   exemplars if {@link RpcTracing} is used. A {@code MeterFilter} can change its buckets</td></tr>
  *   <tr><td>{@code buffered}</td><td></td><td>on a server only: the bytes that count against {@code
  *   maxBufferedBytes}</td></tr>
+ *   <tr><td>{@code endpoint.connected}</td><td>{@code endpoint}</td><td>on a client only: 1 while
+ *   it has a connection to the server with that id, and otherwise 0</td></tr>
+ *   <tr><td>{@code endpoint.latency}</td><td>{@code endpoint}</td><td>on a client only: the number
+ *   and the total duration of that server's successful unary calls</td></tr>
+ *   <tr><td>{@code endpoint.failures}</td><td>{@code endpoint}</td><td>on a client only: the unary
+ *   calls that count against that server, such as timeouts</td></tr>
  * </table>
  *
- * <p>All meters also have the tag {@code name}. Client meters count attempts, so a retried call
- * counts twice. Closing the client or server removes them, and a successor with the same name
- * replaces them, with a warning if the first is still open. Needs {@code
- * io.micrometer:micrometer-core}, which is an optional dependency.
+ * <p>All meters also have the tag {@code name}. The meters of a server are removed when it leaves
+ * the client's source. Client meters count attempts, so a retried call counts twice. Closing the
+ * client or server removes them, and a successor with the same name replaces them, with a warning
+ * if the first is still open. Needs {@code io.micrometer:micrometer-core}, which is an optional
+ * dependency.
  */
 public final class RpcMetrics implements MeterBinder {
   private static final Duration[] BUCKETS =
@@ -108,6 +116,8 @@ public final class RpcMetrics implements MeterBinder {
     MeterSet meters = new MeterSet(registry);
     if (client != null) {
       client.engine().follow(new Binding(meters, "ashlar.rpc.client.", tags)::add);
+      Servers servers = client.engine().servers();
+      servers.follow(new EndpointMeters(servers, meters, tags)::update);
       client.onClose(meters::remove);
     }
     if (server != null) {

@@ -1,11 +1,14 @@
 package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.rpc.SimulatedCluster.Store;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -13,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that fail, join, leave or respond slowly, in virtual time. */
 class FailoverTest {
@@ -206,5 +211,18 @@ class FailoverTest {
                 .withMessageContaining("maybe executed"));
     assertThat(cluster.executions.values().stream().mapToInt(Integer::intValue).sum())
         .isEqualTo(30);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ring", "bounded-ring", "ketama", "maglev", "rendezvous"})
+  void policyThatHashesAKeyIsRejected(String policy) {
+    RpcClientBuilder builder =
+        RpcClient.builder()
+            .address("127.0.0.1", FreePorts.next())
+            .balancing(balancer -> balancer.policy(Policies.named(policy)));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder::build)
+        .withMessageContaining(policy + " hashes a key");
   }
 }

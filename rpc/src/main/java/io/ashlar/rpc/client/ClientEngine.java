@@ -278,6 +278,11 @@ public final class ClientEngine {
     return call;
   }
 
+  /** Returns the state of each server. */
+  public Servers servers() {
+    return dispatcher.servers();
+  }
+
   /** Returns the load balancer. */
   public LoadBalancer balancer() {
     return dispatcher.balancer();

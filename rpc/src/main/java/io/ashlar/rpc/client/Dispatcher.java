@@ -44,6 +44,7 @@ final class Dispatcher implements ClientCall.Router {
   private final ClientSettings settings;
   private final LongSupplier ticker;
   private final Map<String, EndpointLink> links = new ConcurrentHashMap<>();
+  private final Servers servers = new Servers(links::get);
   private final LoadBalancer balancer;
 
   /** All open connections, including draining ones, whose streams may last indefinitely. */
@@ -70,6 +71,13 @@ final class Dispatcher implements ClientCall.Router {
             .random(settings::random)
             .source(observed(settings.source()));
     this.balancer = settings.balancing().apply(defaults).build();
+    if (balancer.hashesKeys()) {
+      close();
+      throw new IllegalArgumentException(
+          "the policy "
+              + balancer.policy()
+              + " hashes a key, but rpc calls have none, so it would choose at random: use another policy, such as peak-ewma");
+    }
   }
 
   @Override
@@ -79,6 +87,10 @@ final class Dispatcher implements ClientCall.Router {
 
   boolean isClosed() {
     return closed;
+  }
+
+  Servers servers() {
+    return servers;
   }
 
   LoadBalancer balancer() {
@@ -160,7 +172,9 @@ final class Dispatcher implements ClientCall.Router {
   }
 
   private @Nullable ClientConnection tryAssign(ClientCall call, Lease lease) {
-    ClientConnection ready = link(lease.endpoint()).ready();
+    EndpointLink link = link(lease.endpoint());
+    link.setMember(lease.member());
+    ClientConnection ready = link.ready();
     // A hedged attempt must not go to an ejected endpoint. We check that here, because the balancer
     // cannot recognize such an attempt once another thread has parked or moved it.
     if (ready == null || (call.isExtraAttempt() && isLastResort(lease))) {
@@ -254,6 +268,7 @@ final class Dispatcher implements ClientCall.Router {
     return listener ->
         source.subscribe(endpoints -> {
           listener.accept(endpoints);
+          servers.update(endpoints);
           execute(() -> onEndpoints(endpoints));
         });
   }
