@@ -72,13 +72,16 @@ public final class KeyedLimiter {
 
   private long charge(long hashed, long permits, long nowNanos) {
     RateLimiter.checkPermits(permits);
-    // The lower bits choose the slot in the stripe's map.
-    long wait =
-        stripes[(int) (hashed >>> 32) & (stripes.length - 1)].charge(hashed, permits, nowNanos);
+    long wait = stripeOf(hashed).charge(hashed, permits, nowNanos);
     if (wait != 0) {
       rejected.increment();
     }
     return wait;
+  }
+
+  private Stripe stripeOf(long hashed) {
+    // The lower bits choose the slot in the stripe's map.
+    return stripes[(int) (hashed >>> 32) & (stripes.length - 1)];
   }
 
   /** The buckets of some of the keys, by their hashes. An absent key has a full bucket. */
@@ -115,6 +118,17 @@ public final class KeyedLimiter {
           buckets.put(key, bucket.charge(permits, nowNanos));
         }
         return wait;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    long availablePermits(long key, long nowNanos) {
+      lock.lock();
+      try {
+        Bucket bucket = buckets.get(key);
+        return (bucket != null ? bucket : new Bucket(parameters, nowNanos, /* debt= */ 0))
+            .availablePermits(nowNanos);
       } finally {
         lock.unlock();
       }
@@ -233,6 +247,28 @@ public final class KeyedLimiter {
    */
   public long request(CharSequence key, long permits, long nowNanos) {
     return charge(hash.hash(key), permits, nowNanos);
+  }
+
+  /**
+   * {@return the number of permits that a key could take now, for example for a response header}
+   * This method takes no permit, and does not store the key.
+   *
+   * @param key the key
+   */
+  public long availablePermits(long key) {
+    long hashed = hash.hash(key);
+    return stripeOf(hashed).availablePermits(hashed, now());
+  }
+
+  /**
+   * {@return the number of permits that a key could take now, for example for a response header}
+   * This method takes no permit, and does not store the key.
+   *
+   * @param key the key; keys are compared by their characters
+   */
+  public long availablePermits(CharSequence key) {
+    long hashed = hash.hash(key);
+    return stripeOf(hashed).availablePermits(hashed, now());
   }
 
   /**

@@ -137,4 +137,25 @@ class LimiterExampleTest {
     assertThat(limiter)
         .hasToString("KeyedLimiter[name=limiter, limit=token bucket 10/PT1M burst 10]");
   }
+
+  @Test
+  void tellsAClientHowManyRequestsItHasLeft() {
+    KeyedLimiter limiter =
+        KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, Duration.ofDays(1)), 10))
+            .capacity(1)
+            .build();
+
+    // snippet: remaining
+    boolean granted = limiter.tryAcquire("ann");
+    String header = "RateLimit: \"default\";r=" + limiter.availablePermits("ann");
+    // end
+
+    assertThat(granted).isTrue();
+    assertThat(header).endsWith(";r=9");
+    for (long stranger = 0; stranger < 1_000; stranger++) {
+      assertThat(limiter.availablePermits(stranger)).isEqualTo(10);
+    }
+    assertThat(limiter.availablePermits("ann")).isEqualTo(9);
+    assertThat(limiter.forgottenKeys()).isZero();
+  }
 }

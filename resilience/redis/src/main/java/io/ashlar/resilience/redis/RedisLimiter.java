@@ -161,7 +161,23 @@ public final class RedisLimiter {
     if (permits > arguments.maxPermits()) {
       return RateLimiter.NEVER;
     }
-    return decideWait(key, permits, askRedis(key, permits));
+    long micros = askRedis(key, permits);
+    return decideWait(key, permits, micros == NO_RESPONSE ? NO_RESPONSE : micros * 1_000);
+  }
+
+  /**
+   * {@return the number of permits that a key could take now, for example for a response header}
+   * This method asks Redis, but takes no permit and does not store the key. While Redis is
+   * unavailable, it returns the permits of the local limit, or 0 if requests are rejected.
+   *
+   * @param key the key
+   */
+  public long availablePermits(String key) {
+    long available = askRedis(Objects.requireNonNull(key, "key"), /* permits= */ 0);
+    if (available != NO_RESPONSE) {
+      return available;
+    }
+    return localLimiter == null ? 0 : localLimiter.availablePermits(key);
   }
 
   /**
@@ -187,7 +203,10 @@ public final class RedisLimiter {
     return waitNanos;
   }
 
-  /** Returns the same as {@link #request}, or {@link #NO_RESPONSE}. */
+  /**
+   * Returns the wait in microseconds, or {@link #NO_RESPONSE}. For 0 permits, returns the available
+   * ones instead of a wait.
+   */
   private long askRedis(String key, long permits) {
     long breakerPermit = breaker.tryAcquire();
     if (breakerPermit == NO_BREAKER_PERMIT) {
@@ -195,11 +214,11 @@ public final class RedisLimiter {
     }
     long startNanos = breaker.startNanos();
     try {
-      long micros =
+      long result =
           script.run(
               prefix + key, permits == 1 ? onePermitArguments : arguments.forPermits(permits));
       breaker.release(breakerPermit, startNanos, Outcome.SUCCESS);
-      return micros * 1_000;
+      return result;
     } catch (RedisCommandInterruptedException e) {
       breaker.release(breakerPermit, startNanos, Outcome.NONE);
       return NO_RESPONSE;

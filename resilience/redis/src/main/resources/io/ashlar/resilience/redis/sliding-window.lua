@@ -3,6 +3,7 @@
 -- KEYS 1: {latest time, offset to the server's time, microseconds of a slice, slice, count...}, packed.
 -- ARGV 1: permits, 2: limit, 3: slices of a window, 4: microseconds of a slice.
 -- Returns 0 if the permits were taken, otherwise the microseconds to wait.
+-- For 0 permits, returns how many are available.
 local time = redis.call('TIME')
 local now = time[1] * 1000000 + time[2]
 local permits, limit = tonumber(ARGV[1]), tonumber(ARGV[2])
@@ -21,6 +22,9 @@ for i = 4, #past, 2 do
     kept[#kept + 1] = past[i + 1]
     used = used + past[i + 1]
   end
+end
+if permits == 0 then
+  return math.max(limit - used, 0)
 end
 local missing = used + permits - limit
 local wait = 0

@@ -4,6 +4,7 @@
 -- KEYS 1: "<microseconds>:<parts>". No key, no debt.
 -- ARGV 1: permits, 2: parts that a permit costs, 3: parts of a microsecond, 4: the most parts of debt.
 -- Returns 0 if the permits were taken, otherwise the microseconds to wait.
+-- For 0 permits, returns how many are available.
 local time = redis.call('TIME')
 local now = time[1] * 1000000 + time[2]
 local parts, most = tonumber(ARGV[3]), tonumber(ARGV[4])
@@ -25,6 +26,9 @@ if stored then
     debt = most
     store(debt)
   end
+end
+if ARGV[1] == '0' then
+  return math.floor((most - debt) / ARGV[2])
 end
 debt = debt + ARGV[1] * ARGV[2]
 if debt > most then

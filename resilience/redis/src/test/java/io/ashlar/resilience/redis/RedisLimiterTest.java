@@ -496,4 +496,36 @@ class RedisLimiterTest {
 
     assertThat(count(bucket("site:login", 5).build(), "ann", 10)).isEqualTo(5);
   }
+
+  @Test
+  void availablePermitsTakesNoPermitAndCreatesNoKey() {
+    for (RedisLimiterBuilder builder : List.of(bucket("header", 3), window("header", 3))) {
+      RedisLimiter limiter = builder.build();
+      assertThat(limiter.availablePermits("unseen")).isEqualTo(3);
+
+      for (int left = 2; left >= 0; left--) {
+        limiter.acquire("ann");
+        assertThat(limiter.availablePermits("ann")).isEqualTo(left);
+      }
+
+      assertThat(limiter.rejected()).isZero();
+      assertThat(connection.sync().keys("*header*unseen")).isEmpty();
+    }
+  }
+
+  @Test
+  void availablePermitsComeFromTheLocalLimitWhileRedisIsUnavailable() {
+    StatefulRedisConnection<String, String> closed = client.connect();
+    Limit limit = Limit.tokenBucket(Rate.of(1, DAY), 10);
+    RedisLimiter rejecting =
+        RedisLimiter.builder(closed.async(), "header", limit).rejectWhileUnavailable().build();
+    RedisLimiter degraded =
+        RedisLimiter.builder(closed.async(), "header", limit)
+            .degraded(KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, DAY), 2)).build())
+            .build();
+    closed.close();
+
+    assertThat(rejecting.availablePermits("ann")).isZero();
+    assertThat(degraded.availablePermits("ann")).isEqualTo(2);
+  }
 }
