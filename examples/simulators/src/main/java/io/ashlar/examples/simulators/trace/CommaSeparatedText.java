@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
-import de.siegmar.fastcsv.reader.CommentStrategy;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -39,7 +38,10 @@ record CommaSeparatedText(int column) implements RequestReader {
   /** A value between semicolons that is a number with a decimal comma. */
   private static final Pattern DECIMAL = Pattern.compile("(?<![^;])-?\\d+,\\d+(?![^;])");
 
-  private record Layout(char separator, long headerLines) {}
+  private static final Pattern COMMENT = Pattern.compile("(?s)\\s*#+\\s.*");
+  private static final Pattern LINE_COMMENT = Pattern.compile("(?s)\\s*#+(\\s.*)?");
+
+  private record Layout(char separator, long headerLines, int width) {}
 
   @Override
   public void read(String file, InputStream in, LongConsumer request) throws IOException {
@@ -56,6 +58,10 @@ record CommaSeparatedText(int column) implements RequestReader {
       for (CsvRecord row : (Iterable<CsvRecord>) rows(whole, separator)::iterator) {
         line = row.getStartingLineNumber();
         if (line > layout.headerLines()) {
+          if (row.getFieldCount() < layout.width() && row.getField(0).startsWith("#")) {
+            throw new MalformedTraceException(
+                file, line, row.getField(0), "a whole row, or a comment with a space after its #");
+          }
           request.accept(key(keyCell(file, row, separator)));
           if (firstFooterLine == 0 && FOOTERS.contains(row.getField(0))) {
             firstFooterLine = line;
@@ -89,7 +95,9 @@ record CommaSeparatedText(int column) implements RequestReader {
     char separator = separatorOf(file, wholeLines);
     try {
       InputStream in = new ByteArrayInputStream(head, 0, wholeLines.length());
-      return new Layout(separator, headerLine(rows(in, separator).toList()));
+      List<CsvRecord> rows = rows(in, separator).toList();
+      return new Layout(
+          separator, headerLine(rows), mostCommon(rows.stream().map(CsvRecord::getFieldCount), 1));
     } catch (CsvParseException e) {
       throw unreadableRow(file, 1);
     }
@@ -107,14 +115,19 @@ record CommaSeparatedText(int column) implements RequestReader {
   private static Stream<CsvRecord> rows(InputStream in, char separator) {
     return CsvReader.builder()
         .fieldSeparator(separator)
-        .commentStrategy(CommentStrategy.SKIP)
         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
         .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
         .trimWhitespacesAroundQuotes(true)
         .maxBufferSize(MAX_ROW_CHARACTERS)
         .ofCsvRecord(in, ISO_8859_1)
         .stream()
-        .filter(row -> filledCells(row) > 0 && !row.getField(0).stripLeading().startsWith("#"));
+        .filter(row -> filledCells(row) > 0 && !isComment(row.getField(0), row.getFieldCount()));
+  }
+
+  /** A key may begin with {@code #}, as a hashtag does, so a comment needs a space after it. */
+  private static boolean isComment(String firstCell, int cells) {
+    return firstCell.indexOf('#') >= 0
+        && (cells == 1 ? LINE_COMMENT : COMMENT).matcher(firstCell).matches();
   }
 
   private static long filledCells(CsvRecord row) {
@@ -126,7 +139,7 @@ record CommaSeparatedText(int column) implements RequestReader {
     List<String> lines =
         sample
             .lines()
-            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .filter(line -> !line.isBlank() && !isComment(line, 1))
             .map(line -> line.strip().replaceAll("\"[^\"]*\"", ""))
             .toList();
     long commas = regularLines(lines, ',');

@@ -4,20 +4,24 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Detects a trace's format from its first bytes. A wrong guess would give wrong numbers, so a
  * doubtful file is rejected.
  *
  * <p>If all bytes are printable, the file is text. Its first line that is not blank and does not
- * start with {@code *} determines the format: one number means LIRS, four numbers mean ARC, and
- * {@code op 0x... n} means a memory trace. A binary file is in libCacheSim's format if all of its
- * records are plausible. Otherwise it consists of words, whose width is inferred from repeated
- * keys. With 32-bit keys, the same value occurs in both the upper and the lower half of 64-bit
- * words. With 64-bit keys, whole words repeat and no value occurs in both halves, or the upper
- * halves are all equal or only sign extensions. A file that fits neither pattern is rejected.
+ * start with {@code *} determines the format: one number means LIRS, and {@code op 0x... n} means a
+ * memory trace. Any table may have four numbers, so they mean ARC only in a file named {@code .arc}
+ * or {@code .lis}. A binary file is in libCacheSim's format if all of its records are plausible.
+ * Any other binary file could be anything, so it is read only if its name says that it is a trace.
+ * It then consists of words, whose width is inferred from repeated keys. With 32-bit keys, the same
+ * value occurs in both the upper and the lower half of 64-bit words. With 64-bit keys, whole words
+ * repeat and no value occurs in both halves, or the upper halves are all equal or only sign
+ * extensions. A file that fits neither pattern is rejected.
  */
 final class FormatDetection {
   /** The number of bytes at the start of a file that detection examines. */
@@ -26,18 +30,33 @@ final class FormatDetection {
   private static final int ORACLE_BYTES = 24;
   private static final int MIN_ORACLE_RECORDS = 16;
 
+  private static final Pattern ARC_NAME = Pattern.compile("(?i)\\.(arc|lis)$");
+  private static final Pattern WORDS_NAME =
+      Pattern.compile("(?i)(trace(?!\\.\\w+$)|\\.(trc|ints|longs)$)");
+
   private FormatDetection() {}
 
   /**
    * Returns the format of a file that begins with the first {@code length} bytes of {@code head}.
    */
-  static Optional<TraceFormat> detect(byte[] head, int length) {
+  static Optional<TraceFormat> detect(String fileName, byte[] head, int length) {
     if (isText(head, length)) {
-      return text(head, length);
+      return text(head, length)
+          .filter(format -> !format.equals(TraceFormat.ARC) || ARC_NAME.matcher(fileName).find());
     }
-    return isOracleGeneral(ByteBuffer.wrap(head, 0, length).order(ByteOrder.LITTLE_ENDIAN))
-        ? Optional.of(TraceFormat.ORACLE_GENERAL)
-        : binary(ByteBuffer.wrap(head, 0, length));
+    if (isOracleGeneral(ByteBuffer.wrap(head, 0, length).order(ByteOrder.LITTLE_ENDIAN))) {
+      return Optional.of(TraceFormat.ORACLE_GENERAL);
+    }
+    return WORDS_NAME.matcher(fileName).find() && !isUtf16(head)
+        ? binary(ByteBuffer.wrap(head, 0, length))
+        : Optional.empty();
+  }
+
+  /** Returns whether a byte order mark precedes a character that is in ASCII. */
+  private static boolean isUtf16(byte[] head) {
+    return HexFormat.of()
+        .formatHex(head, 0, Math.min(4, head.length))
+        .matches("fffe[0-7].00|feff00[0-7].");
   }
 
   /**

@@ -111,7 +111,7 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
     in.mark(FormatDetection.HEAD_BYTES);
     byte[] head = in.readNBytes(FormatDetection.HEAD_BYTES);
     in.reset();
-    return FormatDetection.detect(head, head.length)
+    return FormatDetection.detect(label(), head, head.length)
         .orElseThrow(() ->
             new MalformedTraceException(
                 path.toString(),

@@ -44,10 +44,10 @@ public final class TraceFormat {
   /**
    * Returns the format of a table with one request per line, whose values are separated by commas,
    * semicolons or tabs. A key that is not an integer is replaced with its 64-bit hash. Empty rows
-   * and lines that start with {@code #} are skipped, and so are titles and a header, which must
-   * have no digit unless the keys are integers. A value in quotes may contain separators. A row
-   * without a key is rejected, and so is a final row of totals. This format needs the optional
-   * dependency {@code de.siegmar:fastcsv}.
+   * and lines that start with {@code #} and a space are skipped, and so are titles and a header,
+   * which must have no digit unless the keys are integers. A value in quotes may contain
+   * separators. A row without a key is rejected, and so is a final row of totals. This format needs
+   * the optional dependency {@code de.siegmar:fastcsv}.
    *
    * @param column the column that contains the key, starting at 1
    * @return the format

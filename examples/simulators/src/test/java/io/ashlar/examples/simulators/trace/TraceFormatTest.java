@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TraceFormatTest {
@@ -190,5 +191,34 @@ class TraceFormatTest {
     Path file = Files.writeString(folder.resolve("a.csv"), saved.replace("|", "\r\n"));
 
     assertThat(Trace.of(file, TraceFormat.csv(1)).toArray(10)).containsExactly(1, 2, 1);
+  }
+
+  @Test
+  void keyThatBeginsWithANumberSignIsARequest() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("a.csv"), "# tags\nkey,op\n#tag1,get\nk1,get\n# pause\n#tag1,get\n");
+
+    long[] keys = Trace.of(file, TraceFormat.csv(1)).toArray(10);
+
+    assertThat(keys).hasSize(3);
+    assertThat(keys[0]).isEqualTo(keys[2]);
+  }
+
+  @Test
+  void rejectsALineThatCouldBeAKeyOrAComment() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "k1,get\n#pause\nk2,get\n");
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(1)).toArray(10))
+        .hasMessageContaining("a space after its #");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"requests.txt, UTF-8", "requests.txt, UTF-16LE", "requests.trace, UTF-16"})
+  void asksForTheFormatOfAnUnknownFile(String name, String charset) throws IOException {
+    Path file =
+        Files.write(folder.resolve(name), "1700000001 101 512 1\n".repeat(30).getBytes(charset));
+
+    assertThatThrownBy(() -> Trace.of(file).toArray(10_000)).hasMessageContaining("--format");
   }
 }
