@@ -10,6 +10,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,9 +80,13 @@ public final class Admission {
             + ")");
   }
 
-  /** Queues a blocking call that {@link Operation#admit} has rejected. */
-  public Turn enqueue(Operation<?> operation) {
-    Turn turn = new Turn(operation);
+  /**
+   * Queues a blocking call that was rejected.
+   *
+   * @param tryAcquire tries to acquire the call's share, which has the given number of bytes
+   */
+  Turn enqueue(long bytes, BooleanSupplier tryAcquire) {
+    Turn turn = new Turn(bytes, tryAcquire);
     synchronized (this) {
       queue.add(turn);
       hasWaiting = true;
@@ -97,11 +102,9 @@ public final class Admission {
   }
 
   private synchronized @Nullable Turn admitOldest() {
-    if (queue.isEmpty() || calls.inFlight() >= calls.limit()) {
-      return null;
-    }
-    Operation<?> operation = queue.getFirst().operation;
-    if (operation.tryAcquire(operation.reservedBytes) != null) {
+    if (queue.isEmpty()
+        || calls.inFlight() >= calls.limit()
+        || !queue.getFirst().tryAcquire.getAsBoolean()) {
       return null;
     }
     Turn oldest = queue.removeFirst();
@@ -117,11 +120,13 @@ public final class Admission {
 
   /** The place of a blocking call in the queue. */
   public final class Turn {
-    private final Operation<?> operation;
+    private final long bytes;
+    private final BooleanSupplier tryAcquire;
     private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
 
-    private Turn(Operation<?> operation) {
-      this.operation = operation;
+    private Turn(long bytes, BooleanSupplier tryAcquire) {
+      this.bytes = bytes;
+      this.tryAcquire = tryAcquire;
     }
 
     /** Returns a future that completes when the call has its share of the limits. */
@@ -134,7 +139,7 @@ public final class Admission {
       if (tryRemove(this)) {
         admitWaiting(); // The next call may be smaller.
       } else {
-        release(operation.reservedBytes);
+        release(bytes);
       }
     }
   }

@@ -126,6 +126,11 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
         : tryAcquire(reservedBytes);
   }
 
+  /** Queues a blocking call that {@link #admit} has rejected. */
+  public final Admission.Turn enqueue() {
+    return coordinator.admission.enqueue(reservedBytes, () -> tryAcquire(reservedBytes) == null);
+  }
+
   @Nullable OverloadedException tryAcquire(long bytes) {
     return coordinator.admission.tryAcquire(bytes);
   }

@@ -243,7 +243,7 @@ public final class KvRuntime {
    */
   private boolean tryAwaitTurn(Operation<?> operation, long startNanos, long leftNanos) {
     long endNanos = startNanos + leftNanos / 2;
-    Admission.Turn turn = engine.coordinator.admission.enqueue(operation);
+    Admission.Turn turn = operation.enqueue();
     CallContext context = CallContext.current();
     context.beginWait();
     boolean isInTime = false;

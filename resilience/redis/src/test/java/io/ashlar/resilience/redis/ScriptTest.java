@@ -11,7 +11,9 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +27,19 @@ class ScriptTest {
     long timeoutNanos;
 
     @Override
-    public boolean await(long timeout, TimeUnit unit) {
+    public Long get(long timeout, TimeUnit unit)
+        throws InterruptedException, ExecutionException, TimeoutException {
       timeoutNanos = unit.toNanos(timeout);
       long start = System.nanoTime();
       while (System.nanoTime() == start) { // Even a coarse clock must see that time has passed.
         Thread.onSpinWait();
       }
-      return isDone();
+      return super.get(0, unit);
+    }
+
+    @Override
+    public boolean await(long timeout, TimeUnit unit) {
+      throw new UnsupportedOperationException();
     }
 
     @Override
