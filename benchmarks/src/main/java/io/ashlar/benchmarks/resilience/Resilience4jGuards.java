@@ -11,8 +11,8 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.timelimiter.TimeLimiter;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -21,12 +21,14 @@ final class Resilience4jGuards implements MeasuredGuards, MeasuredAsyncGuards {
   private static final String NAME = "measured";
 
   /** Starts its thread with the first asynchronous call. */
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task);
-        thread.setDaemon(true);
-        return thread;
-      });
+  private final ScheduledExecutorService scheduler = newScheduler();
+
+  private static ScheduledExecutorService newScheduler() {
+    var scheduler = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().factory());
+    // By default, the timer of each completed call would stay in the queue until it is due.
+    scheduler.setRemoveOnCancelPolicy(true);
+    return scheduler;
+  }
 
   @Override
   public Supplier<String> breaker(Supplier<String> call) {
