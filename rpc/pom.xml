@@ -101,12 +101,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- JsonCodec uses this version when .ci/run excludes the next one. -->
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>

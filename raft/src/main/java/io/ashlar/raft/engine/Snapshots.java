@@ -7,7 +7,6 @@ import io.ashlar.raft.protocol.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
-import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.KeepLog;
 import io.ashlar.raft.wire.Reply;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,16 +198,22 @@ final class Snapshots implements SnapshotDownload.Owner {
     download.onOffer(offer);
   }
 
-  void received(String from, EngineMessage message) {
-    Handshake sender = network.connected().get(from);
-    if (sender == null) {
-      return;
-    } else if (message instanceof SnapshotFetch fetch) {
-      uploads.upload(sender.id(), fetch);
-    } else if (message instanceof SnapshotPiece piece) {
-      download.received(sender.id(), piece);
-    } else if (message instanceof KeepLog keep) {
-      retention.onKeepLog(sender.id(), keep);
+  void onFetch(String from, SnapshotFetch fetch) {
+    ifConnected(from, sender -> uploads.upload(sender, fetch));
+  }
+
+  void onPiece(String from, SnapshotPiece piece) {
+    ifConnected(from, sender -> download.received(sender, piece));
+  }
+
+  void onKeepLog(String from, KeepLog keep) {
+    ifConnected(from, sender -> retention.onKeepLog(sender, keep));
+  }
+
+  private void ifConnected(String name, IntConsumer action) {
+    Handshake sender = network.connected().get(name);
+    if (sender != null) {
+      action.accept(sender.id());
     }
   }
 

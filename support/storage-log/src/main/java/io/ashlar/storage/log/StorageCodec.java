@@ -96,15 +96,15 @@ public interface StorageCodec<T> {
    * fails: a stored value must not both have an unknown field and lack one that has no {@code
    * Default}.
    *
-   * <p>This method needs two dependencies that are not transitive: {@code
-   * io.ashlar:ashlar-network-codec}, and {@code jackson-databind} of Jackson 2 or 3.
+   * <p>This method needs a dependency that is not transitive: {@code
+   * io.ashlar:ashlar-network-codec}.
    *
    * @param type a record, or any other type that {@code JsonCodec} supports, such as a sealed
    *     interface of records. In a named module, its package must be open
    * @param <T> the type of the values
    * @return the codec
    * @throws IllegalArgumentException if the type of a field is not supported. The message names it
-   * @throws IllegalStateException if a dependency is missing
+   * @throws IllegalStateException if that dependency is missing
    */
   static <T> StorageCodec<T> recordValues(Class<T> type) {
     try {

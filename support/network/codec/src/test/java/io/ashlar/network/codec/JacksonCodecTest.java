@@ -29,11 +29,9 @@ class JacksonCodecTest {
     codec =
         JacksonCodec.of(
             version == 2 ? new ObjectMapper() : new tools.jackson.databind.ObjectMapper());
-    JsonCodec json =
-        version == 2 ? Internals.jsonOnJackson2(CompactCodec.ofDefaults()) : JsonCodec.ofDefaults();
     formatsWithoutATableOfNames =
         List.of(
-            json.format((Type) int.class),
+            JsonCodec.ofDefaults().format((Type) int.class),
             version == 2 ? Jackson2Formats.ofTrees() : Jackson3Formats.ofTrees());
   }
 

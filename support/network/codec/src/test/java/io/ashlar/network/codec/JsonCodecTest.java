@@ -10,11 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
-@ParameterizedClass(name = "Jackson {0}")
-@ValueSource(ints = {2, 3})
 class JsonCodecTest {
   record Line(int price, @Default("1") int count) {}
 
@@ -37,12 +33,7 @@ class JsonCodecTest {
 
   record Counts(Map<Samples.Color, Integer> counts) {}
 
-  private final JsonCodec codec;
-
-  JsonCodecTest(int version) {
-    codec =
-        version == 2 ? Internals.jsonOnJackson2(CompactCodec.ofDefaults()) : JsonCodec.ofDefaults();
-  }
+  private final JsonCodec codec = JsonCodec.ofDefaults();
 
   private static Object convert(Codec codec, Object value, Type target) {
     Format<Object> writer = codec.format((Type) value.getClass());

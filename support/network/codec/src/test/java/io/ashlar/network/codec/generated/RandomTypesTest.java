@@ -73,8 +73,7 @@ class RandomTypesTest {
 
   private static final CompactCodec COMPACT =
       CompactCodec.ofDefaults().withConverter(Path.class, String.class, Path::toString, Path::of);
-  static final List<Codec> CODECS =
-      List.of(COMPACT, JsonCodec.of(COMPACT), Internals.jsonOnJackson2(COMPACT));
+  static final List<Codec> CODECS = List.of(COMPACT, JsonCodec.of(COMPACT));
 
   /** The outcomes that have occurred: a delivery, or why the model predicted a failure. */
   private final Set<String> outcomes = new HashSet<>();
