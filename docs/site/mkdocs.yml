@@ -74,6 +74,7 @@ nav:
       - docs/monitoring/
       - docs/metrics.md
       - docs/deployments.md
+      - docs/types.md
       - docs/failures.md
       - docs/threads.md
       - docs/security.md

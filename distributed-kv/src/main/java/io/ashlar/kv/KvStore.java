@@ -399,6 +399,32 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
+   * Lets a bucket accept values that state no expiry again, for example after a rollback to a
+   * release that opens it without a time to live. Stored values keep their expiry, and so do the
+   * writes of buckets that are open. The rule returns when a process opens the bucket with a time
+   * to live. Idempotent.
+   *
+   * @param name the name of the bucket
+   * @return false if there is no such bucket
+   * @throws KvException if the metadata group is unavailable, or the rule is still in force
+   *     afterwards
+   */
+  public final boolean liftTimeToLive(String name) {
+    BucketDefinition bucket = runtime.latestTopology().bucket(name);
+    if (bucket == null) {
+      return false;
+    }
+    runtime.request(new Request.LiftTimeToLive(bucket.id()));
+    BucketDefinition changed = runtime.topology().bucket(name);
+    if (changed != null && changed.hasTimeToLive()) {
+      throw new KvException(
+          "the bucket %s still has a time to live: stop the processes that open it with one, upgrade Ashlar on all nodes, and retry"
+              .formatted(name));
+    }
+    return changed != null;
+  }
+
+  /**
    * Writes all buckets to one file while the cluster runs. The file has each key as it was at some
    * moment during this call. It is not a snapshot of one moment. A client can restore only up to 1
    * MB for each key.

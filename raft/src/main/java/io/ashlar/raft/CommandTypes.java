@@ -24,12 +24,12 @@ public final class CommandTypes<C, R> {
   /** Null if the application has supplied a format. */
   final @Nullable Class<C> commandClass;
 
-  private final DescribedFormat<C> commands;
+  final CommandFormat<C> commands;
   private final DescribedFormat<R> results;
 
   private CommandTypes(@Nullable Class<C> commandClass, Format<C> commands, Format<R> results) {
     this.commandClass = commandClass;
-    this.commands = new DescribedFormat<>(commands);
+    this.commands = new CommandFormat<>(commands);
     this.results = new DescribedFormat<>(results);
   }
 

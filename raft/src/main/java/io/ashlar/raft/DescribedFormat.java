@@ -19,8 +19,12 @@ final class DescribedFormat<T> {
   private final Map<ByteBuffer, Decoder<T>> decoders = new ConcurrentHashMap<>();
 
   DescribedFormat(Format<T> format) {
+    this(format, format.description());
+  }
+
+  DescribedFormat(Format<T> format, byte[] description) {
     this.format = format;
-    this.description = format.description();
+    this.description = description;
   }
 
   byte[] encode(T value) {

@@ -4,6 +4,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.Transport;
 import io.ashlar.network.name.Names;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.engine.CommandSchema;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.NoState;
 import io.ashlar.raft.engine.RaftSettings;
@@ -323,6 +324,9 @@ public final class RaftNodeBuilder {
             peers,
             transport,
             stateMachine,
+            stateMachine instanceof TypedStateMachine<?, ?> typed
+                ? typed.commandSchema()
+                : CommandSchema.NONE,
             maxLogBytes,
             electionTimeout,
             timeout,

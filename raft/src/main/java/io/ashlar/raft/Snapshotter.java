@@ -29,15 +29,17 @@ public interface Snapshotter {
    * }</pre>
    *
    * <p>The value may be mutable, because it is encoded before the next command runs. The encoded
-   * value must be smaller than 2 GiB, and briefly takes up to three times its size on the heap. A
-   * later release can restore it after its type has gained a field with a default.
+   * value must be smaller than 2 GiB, and briefly takes up to three times its size on the heap,
+   * plus about 50 bytes for each mutable object. A later release can restore it after its type has
+   * gained a field with a default. An earlier release stops if it would lose data of that field.
    *
    * <p>A collection or map in natural order is restored sorted, and a set as a set. One with its
    * own comparator is restored read-only, and throws if it is changed or searched for an absent
    * key, so copy it in the setter. All others are mutable and have insertion order, so commands
-   * must not depend on the order of a hash table. An object that the value refers to twice is
-   * restored as two objects. Every string is restored unchanged, even if it has half of a surrogate
-   * pair.
+   * must not depend on the order of a hash table. A mutable object, collection or array that the
+   * value refers to twice is restored as one object. A view of a collection is restored as a copy,
+   * and references must not form a cycle. Every string is restored unchanged, even if it has half
+   * of a surrogate pair.
    *
    * @param type the class of the value
    * @param getter returns the whole state
@@ -52,8 +54,9 @@ public interface Snapshotter {
 
   /**
    * {@return a snapshotter for one value in the format of any codec} See {@link #ofValue(Class,
-   * Supplier, Consumer)}. With a {@code JacksonCodec}, your mapper chooses the classes of restored
-   * collections.
+   * Supplier, Consumer)}. Only the compact codec restores shared objects as such. With any other,
+   * each reference gets a copy of its own, so keep each mutable object in one place. With a {@code
+   * JacksonCodec}, your mapper chooses the classes of restored collections.
    *
    * @param format the format of the value
    * @param getter returns the whole state

@@ -1,5 +1,6 @@
 package io.ashlar.raft;
 
+import io.ashlar.raft.engine.CommandSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -8,6 +9,11 @@ import java.util.Objects;
  * A state machine whose commands and results are Java objects. Clients call {@link
  * RaftClient#call(CommandTypes, Object)}. The leader rejects commands that it cannot decode. Extend
  * {@link QueryableStateMachine} instead if clients outside the group read the state.
+ *
+ * <p>Members with different releases of the application never apply a command differently because
+ * its type has changed. The leader rejects a command that uses a field, constant or variant which a
+ * member is known to lack. A member that finds one in its log or in a snapshot stops, and recovers
+ * when it is upgraded. A field that has its default value does not count as used.
  *
  * @param <C> the type of commands
  * @param <R> the type of results
@@ -22,6 +28,10 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
    */
   protected TypedStateMachine(CommandTypes<C, R> types) {
     this.types = Objects.requireNonNull(types, "types");
+  }
+
+  final CommandSchema commandSchema() {
+    return types.commands;
   }
 
   /**
@@ -42,8 +52,8 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
 
   /**
    * {@return the oldest {@link #version} that understands a command; 1 by default} Raise it for a
-   * new kind of command, and for one that uses a new field, which an older release would ignore.
-   * The rules of {@link StateMachine#versionOf} apply.
+   * change of meaning that the type does not show. A new field, constant or variant needs no
+   * version. The rules of {@link StateMachine#versionOf} apply.
    *
    * @param command the command
    * @throws IllegalArgumentException to reject a command before it is logged, such as one whose key

@@ -2,9 +2,12 @@ package io.ashlar.raft;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.bytes.CollectionKinds;
+import io.ashlar.network.bytes.SharedObjects;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.LossCheck;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +24,9 @@ final class ValueSnapshotter<S> implements Snapshotter {
   /** Absent if no collection needs a note. */
   private static final String KINDS_FILE = "kinds";
 
+  /** Absent if the value refers to no mutable object twice. */
+  private static final String SHARED_FILE = "shared";
+
   /**
    * Files are read in chunks, because the JDK allocates and caches a native buffer as large as each
    * read.
@@ -34,7 +40,7 @@ final class ValueSnapshotter<S> implements Snapshotter {
 
   ValueSnapshotter(Format<S> format, Supplier<S> getter, Consumer<S> setter) {
     this.format = format;
-    this.description = format.description();
+    this.description = format.descriptionWithDefaults();
     this.getter = Objects.requireNonNull(getter, "getter");
     this.setter = Objects.requireNonNull(setter, "setter");
   }
@@ -45,13 +51,18 @@ final class ValueSnapshotter<S> implements Snapshotter {
     // and eventually stop the group.
     ByteOutput out = new ByteOutput(CHUNK_BYTES).keepUnpairedSurrogates();
     CollectionKinds kinds = new CollectionKinds();
-    format.write(getter.get(), out.keepCollectionKinds(kinds));
+    SharedObjects objects = new SharedObjects();
+    format.write(getter.get(), out.keepCollectionKinds(kinds).keepSharedObjects(objects));
     byte[] value = out.toByteArray();
+    byte[] shared = objects.isEmpty() ? null : objects.encode();
     return () -> {
       Files.write(folder.resolve(TYPE_FILE), description);
       Files.write(folder.resolve(VALUE_FILE), value);
       if (!kinds.isEmpty()) {
         Files.write(folder.resolve(KINDS_FILE), kinds.encode());
+      }
+      if (shared != null) {
+        Files.write(folder.resolve(SHARED_FILE), shared);
       }
     };
   }
@@ -59,11 +70,20 @@ final class ValueSnapshotter<S> implements Snapshotter {
   @Override
   @SuppressWarnings("NullAway") // null only if the application has saved null
   public void restore(Path folder) throws IOException {
-    Decoder<S> decoder = format.decoderOf(read(folder.resolve(TYPE_FILE)));
+    byte[] writer = read(folder.resolve(TYPE_FILE));
+    Decoder<S> decoder = format.decoderOf(writer);
     byte[] value = read(folder.resolve(VALUE_FILE));
+    String part =
+        LossCheck.of(format, writer, description).lostPart(new ByteInput(value, 0, value.length));
+    if (part != null) {
+      throw new CodecException("the snapshot uses " + LossCheck.explain(part));
+    }
     ByteInput in = new ByteInput(value, 0, value.length).keepUnpairedSurrogates();
     if (Files.exists(folder.resolve(KINDS_FILE))) {
       in.keepCollectionKinds(CollectionKinds.decode(read(folder.resolve(KINDS_FILE))));
+    }
+    if (Files.exists(folder.resolve(SHARED_FILE))) {
+      in.keepSharedObjects(SharedObjects.decode(read(folder.resolve(SHARED_FILE))));
     }
     setter.accept(decoder.read(in));
   }

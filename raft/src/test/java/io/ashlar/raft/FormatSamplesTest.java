@@ -6,16 +6,19 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.ashlar.conventions.FormatSample;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.Default;
 import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.raft.wire.Fields;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -127,7 +130,13 @@ class FormatSamplesTest {
     FormatSample.extract(TYPED, directory, this::recordTyped);
     byte[] command = Files.readAllBytes(directory.resolve("command"));
 
-    assertThat(Earlier.TYPES.encodeCommand(new Earlier.Close("bob", NOON))).isEqualTo(command);
+    ByteInput stored = Fields.input(command);
+    ByteInput encoded = Fields.input(Earlier.TYPES.encodeCommand(new Earlier.Close("bob", NOON)));
+
+    // That build ignores the defaults at the end of the description.
+    assertThat(encoded.readArray()).startsWith(stored.readArray());
+    assertThat(Arrays.copyOfRange(encoded.array(), encoded.position(), encoded.array().length))
+        .isEqualTo(Arrays.copyOfRange(command, stored.position(), command.length));
     assertThat(earlierLedger().apply(1, command))
         .isEqualTo(Files.readAllBytes(directory.resolve("result")));
   }

@@ -327,4 +327,31 @@ class SnapshotterTest {
     assertThat(restored.plans().keySet()).containsExactly(DayOfWeek.MONDAY, DayOfWeek.FRIDAY);
     assertThat(restored.free()).containsExactly(DayOfWeek.MONDAY, DayOfWeek.FRIDAY);
   }
+
+  static final class Account {
+    long balance;
+  }
+
+  record Bank(
+      Map<Long, Account> byId,
+      Map<String, Account> byName,
+      List<String> log,
+      List<String> sameLog) {}
+
+  @Test
+  void objectInTwoIndexesIsRestoredAsOneObject(@TempDir Path snapshot) throws IOException {
+    Account account = new Account();
+    List<String> log = new ArrayList<>();
+    AtomicReference<Bank> state =
+        new AtomicReference<>(new Bank(Map.of(7L, account), Map.of("ann", account), log, log));
+    Snapshotter snapshotter = Snapshotter.ofValue(Bank.class, state::get, state::set);
+    snapshotter.snapshot(snapshot).write();
+
+    snapshotter.restore(snapshot);
+
+    Bank bank = state.get();
+    bank.byId.get(7L).balance += 50;
+    assertThat(bank.byName.get("ann").balance).isEqualTo(50);
+    assertThat(bank.log).isSameAs(bank.sameLog).isNotSameAs(log);
+  }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the table of {@code docs/guide.md}: each change between two versions, in both directions.
+ * Runs the table of {@code docs/types.md}: each change between two versions, in both directions.
  */
 class VersionsTest {
   interface Store<T> {
@@ -200,7 +200,7 @@ class VersionsTest {
 
   static Stream<Arguments> rows() throws IOException {
     List<String[]> rows =
-        Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md")).stream()
+        Files.readAllLines(MarkdownSnippets.moduleDirectory().resolve("../docs/types.md")).stream()
             .filter(line -> line.matches("\\| \\d+ .*"))
             .map(line -> line.replace("`", "").split("\\s*\\|\\s*"))
             .toList();

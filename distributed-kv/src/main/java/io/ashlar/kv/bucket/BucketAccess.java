@@ -51,6 +51,7 @@ public final class BucketAccess<K, V> {
   final KvRuntime runtime;
   final Binding binding;
   final Scanner scanner;
+  final OverwriteGuard overwrites;
 
   private final Encoding<K> keys;
   final Encoding<V> values;
@@ -77,9 +78,11 @@ public final class BucketAccess<K, V> {
     this.values = values;
     this.binding =
         new Binding(
-            new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()),
+            new Request.Define(
+                name, model, storage, replicas, keys.stored(), values.storedWithDefaults()),
             /* hasTimeToLive= */ TimeToLive.millisOf(timeToLive) > 0);
     this.scanner = new Scanner(runtime, binding);
+    this.overwrites = new OverwriteGuard(runtime, binding, scanner, values);
     Topology topology = runtime.topology();
     if (binding.resolve(topology) == null
         && topology.exists()

@@ -5,6 +5,7 @@ import io.ashlar.kv.topology.StoredType;
 import io.ashlar.network.codec.Codec;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
+import io.ashlar.network.codec.LossCheck;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -35,6 +36,7 @@ public final class Encoding<T> {
 
   private final Type type;
   private final StoredType stored;
+  private final StoredType storedWithDefaults;
   private final Map<StoredType, Decoder<Object>> decoders = new ConcurrentHashMap<>();
 
   /**
@@ -45,13 +47,14 @@ public final class Encoding<T> {
   public Encoding(Type type, Codec codec) {
     this.type = type;
     format = type.equals(byte[].class) ? null : codec.format(type);
-    stored =
-        format == null
-            ? BYTES
-            : new StoredType(
-                familyOf(type),
-                codec.id(),
-                Base64.getEncoder().encodeToString(format.description()));
+    stored = format == null ? BYTES : storedType(codec, format.description());
+    storedWithDefaults =
+        format == null ? BYTES : storedType(codec, format.descriptionWithDefaults());
+  }
+
+  private StoredType storedType(Codec codec, byte[] description) {
+    return new StoredType(
+        familyOf(type), codec.id(), Base64.getEncoder().encodeToString(description));
   }
 
   private static String familyOf(Type type) {
@@ -138,8 +141,31 @@ public final class Encoding<T> {
     }
   }
 
+  /** Returns the type as a bucket remembers it for keys, which have only one version. */
   StoredType stored() {
     return stored;
+  }
+
+  /** Returns the type as a bucket remembers it for values. */
+  StoredType storedWithDefaults() {
+    return storedWithDefaults;
+  }
+
+  /** Returns whether another version of the type can have parts that this one lacks. */
+  boolean canLackParts() {
+    return !storedWithDefaults.equals(stored);
+  }
+
+  /** Returns the check for the data that this type would lose from values of another version. */
+  LossCheck lossCheck(StoredType written) {
+    if (format == null || written.isMark()) {
+      return LossCheck.NONE;
+    }
+    Base64.Decoder base64 = Base64.getDecoder();
+    return LossCheck.of(
+        format,
+        base64.decode(written.description()),
+        base64.decode(storedWithDefaults.description()));
   }
 
   /** Encodes a value. If the value is a byte array, the result is that same array. */
@@ -157,7 +183,7 @@ public final class Encoding<T> {
       return (T) bytes;
     }
     Decoder<Object> decoder =
-        written.equals(stored)
+        written.equals(storedWithDefaults)
             ? format
             : decoders.computeIfAbsent(
                 written,

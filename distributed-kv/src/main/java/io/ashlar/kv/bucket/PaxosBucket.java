@@ -158,6 +158,9 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     @Override
     public Cell apply(Cell found) {
       V next = function.apply(valueOf(found));
+      if (next != null) {
+        access.overwrites.requireReplaceable(found);
+      }
       Cell cell = next == null ? Cell.tombstone() : cellOf(next, TimeToLive.millisOf(timeToLive));
       result = next;
       return cell;
@@ -235,6 +238,9 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
       write = null;
       if (!condition.test(valueOf(found))) {
         return;
+      }
+      if (!cell.isTombstone()) {
+        access.overwrites.requireReplaceable(found);
       }
       long elapsed = access.runtime.settings.ticker().getAsLong() - startNanos;
       if (attempts > 1 && elapsed > access.runtime.settings.timeout().toNanos()) {

@@ -5,14 +5,17 @@ import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
+import io.ashlar.kv.bucket.OverwriteGuard.BlindWrite;
 import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.TimeToLive;
+import io.ashlar.kv.coordinator.UnreadableCellException;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.version.Cell;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -99,22 +102,22 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void put(K key, V value) {
-    access.runtime.call(putting(key, value, timeToLive));
+    access.overwrites.call(putting(key, value, timeToLive));
   }
 
   @Override
   public void put(K key, V value, Duration duration) {
-    access.runtime.call(putting(key, value, checked(duration)));
+    access.overwrites.call(putting(key, value, checked(duration)));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value) {
-    return access.<@Nullable Void>begin(() -> putting(key, value, timeToLive));
+    return access.overwrites.begin(() -> putting(key, value, timeToLive));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration duration) {
-    return access.<@Nullable Void>begin(() -> putting(key, value, checked(duration)));
+    return access.overwrites.begin(() -> putting(key, value, checked(duration)));
   }
 
   @Override
@@ -126,10 +129,24 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
-    try (CompoundCall call = access.runtime.beginCompound();
-        CallWindow window = new CallWindow(access.runtime, call)) {
-      entries.forEach((key, value) ->
-          window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
+    try (CompoundCall call = access.runtime.beginCompound()) {
+      if (access.overwrites.mayErase()) {
+        requireReplaceable(call, entries.keySet());
+      }
+      try (CallWindow window = new CallWindow(access.runtime, call)) {
+        entries.forEach((key, value) ->
+            window.<@Nullable Void>add(() -> putting(key, value, timeToLive).write(), done -> {}));
+      }
+    }
+  }
+
+  private void requireReplaceable(CompoundCall call, Collection<? extends K> keys) {
+    OverwriteGuard overwrites = access.overwrites;
+    try (CallWindow window = new CallWindow(access.runtime, call)) {
+      keys.forEach(key -> window.add(() -> reading(key), overwrites::requireReplaceable));
+    } catch (UnreadableCellException e) {
+      // That cell may be overwritten, but its failure has ended the window.
+      keys.forEach(key -> overwrites.check(call, reading(key), overwrites::requireReplaceable));
     }
   }
 
@@ -141,9 +158,13 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
     return duration;
   }
 
-  private Operation<@Nullable Void> putting(K key, V value, @Nullable Duration duration) {
+  private BlindWrite putting(K key, V value, @Nullable Duration duration) {
     long millis = TimeToLive.millisOf(duration);
-    return writing(access.key(key), cellOf(value, millis), millis);
+    byte[] encoded = access.key(key);
+    return new BlindWrite(
+        writing(encoded, cellOf(value, millis), millis),
+        () -> access.read(encoded, readQuorum),
+        access.overwrites::requireReplaceable);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
 import io.ashlar.kv.SiblingBucket;
 import io.ashlar.kv.Versions;
+import io.ashlar.kv.bucket.OverwriteGuard.BlindWrite;
 import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.coordinator.SiblingWrite;
@@ -85,12 +86,28 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
 
   @Override
   public void put(K key, V value, Context context) {
-    access.runtime.call(writing(key, access.value(value), context));
+    access.overwrites.call(putting(key, value, context));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value, Context context) {
-    return access.<@Nullable Void>begin(() -> writing(key, access.value(value), context));
+    return access.overwrites.begin(() -> putting(key, value, context));
+  }
+
+  private BlindWrite putting(K key, V value, Context context) {
+    SiblingWrite write = writing(key, access.value(value), context);
+    byte[] encoded = access.key(key);
+    return new BlindWrite(
+        write,
+        () -> access.read(encoded, readQuorum),
+        stored -> requireReplaceable(stored.cell(), write));
+  }
+
+  /** Checks only the siblings that the write's context covers, because the others remain. */
+  private void requireReplaceable(@Nullable Cell stored, SiblingWrite write) {
+    for (byte[] payload : write.replacedIn(SiblingSet.of(stored), access.scanner.bound())) {
+      access.overwrites.requireReplaceable(Fields.input(payload));
+    }
   }
 
   @Override
@@ -110,7 +127,9 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
       Cell cell = access.runtime.call(call.step(access.read(encoded, readQuorum))).cell();
       Versions<V> current = versions(encoded, cell);
       V merged = merger.apply(current.values());
-      access.runtime.call(call.step(writing(key, access.value(merged), current.context())));
+      SiblingWrite write = writing(key, access.value(merged), current.context());
+      requireReplaceable(cell, write);
+      access.runtime.call(call.step(write));
       return merged;
     }
   }

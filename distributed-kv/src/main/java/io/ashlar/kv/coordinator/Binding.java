@@ -93,7 +93,9 @@ public final class Binding {
     }
     request.requireCompatible(bucket);
     int typeVersion = bucket.values().indexOf(request.value());
-    if (typeVersion < 0 || (hasTimeToLive && !bucket.hasTimeToLive())) {
+    // Only the opening sets the mark, so a running process does not undo an operator's lifting.
+    boolean isOpening = last == null || last.topology.clusterId() != topology.clusterId();
+    if (typeVersion < 0 || (isOpening && hasTimeToLive && !bucket.hasTimeToLive())) {
       return null;
     }
     Bound next = new Bound(topology, bucket, topology.tableOf(bucket), typeVersion);

@@ -37,7 +37,7 @@ public final class TimeToLive {
   static void requireStated(long millis, Cell cell, BucketDefinition bucket) {
     if (millis == UNSTATED && !cell.isTombstone() && bucket.hasTimeToLive()) {
       throw new KvException(
-          "a write to %s had no effect, because the bucket has a time to live, and this value would never expire: open the bucket with BucketOptions.withTimeToLive, or pass a duration, which may be ChronoUnit.FOREVER.getDuration(). The tool's option is --time-to-live"
+          "a write to %s had no effect, because the bucket has a time to live, and this value would never expire: open the bucket with BucketOptions.withTimeToLive, or pass a duration, which may be ChronoUnit.FOREVER.getDuration(). The tool's option is --time-to-live. After a rollback, lift this rule with KvStore.liftTimeToLive, or with the tool's command lift-time-to-live"
               .formatted(bucket.name()));
     }
   }

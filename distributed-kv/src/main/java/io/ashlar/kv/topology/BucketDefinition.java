@@ -22,7 +22,10 @@ public record BucketDefinition(
     int replicas,
     StoredType key,
     List<StoredType> values) {
-  /** Returns whether any process has opened this bucket with a time to live. */
+  /**
+   * Returns whether any process has opened this bucket with a time to live, and no operator has
+   * lifted the rule since.
+   */
   public boolean hasTimeToLive() {
     for (int i = 0; i < values.size(); i++) {
       if (values.get(i).isTimeToLiveMark()) {
@@ -30,6 +33,20 @@ public record BucketDefinition(
       }
     }
     return false;
+  }
+
+  /**
+   * Returns this definition without the mark of a time to live. Each version keeps its position.
+   */
+  BucketDefinition withoutTimeToLive() {
+    return withValues(
+        values.stream()
+            .map(type -> type.isTimeToLiveMark() ? type.placeholderIn(values) : type)
+            .toList());
+  }
+
+  BucketDefinition withValues(List<StoredType> versions) {
+    return new BucketDefinition(id, name, model, storage, replicas, key, versions);
   }
 
   public void write(ByteOutput out) {

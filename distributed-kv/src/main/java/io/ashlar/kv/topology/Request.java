@@ -39,7 +39,7 @@ public sealed interface Request {
               StoredType.read(in));
       case RECOVER ->
           new Recover(Fields.readInt(in), Fields.readList(in, () -> Fields.readText(in)));
-      case REFRESH -> new Refresh();
+      case REFRESH -> in.remaining() == 0 ? new Refresh() : new LiftTimeToLive(Fields.readInt(in));
       case DROP -> new Drop(Fields.readInt(in));
       case CHANGE ->
           new Change(
@@ -113,6 +113,19 @@ public sealed interface Request {
     @Override
     public void write(ByteOutput out) {
       Fields.writeEnum(out, Kind.REFRESH);
+    }
+  }
+
+  /**
+   * Lets a bucket accept values that state no expiry again. It is encoded as a {@link Refresh} with
+   * an argument, so a node that does not know it responds without a change, and keeps its
+   * connection.
+   */
+  record LiftTimeToLive(int bucket) implements Request {
+    @Override
+    public void write(ByteOutput out) {
+      Fields.writeEnum(out, Kind.REFRESH);
+      out.writeVarint(bucket);
     }
   }
 

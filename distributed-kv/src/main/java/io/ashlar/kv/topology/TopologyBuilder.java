@@ -190,13 +190,19 @@ public final class TopologyBuilder {
    * @throws KvException if it is not valid
    */
   public TopologyBuilder apply(Request request) {
-    if (request instanceof Request.Define define) {
-      define(define);
-    } else if (request instanceof Request.Drop drop) {
-      isChanged |= buckets.values().removeIf(bucket -> bucket.id() == drop.bucket());
-      tables.keySet().retainAll(buckets.values().stream().map(BucketDefinition::replicas).toList());
-    } else {
-      change((Request.Change) request);
+    switch (request) {
+      case Request.Define define -> define(define);
+      case Request.Drop drop -> {
+        isChanged |= buckets.values().removeIf(bucket -> bucket.id() == drop.bucket());
+        tables
+            .keySet()
+            .retainAll(buckets.values().stream().map(BucketDefinition::replicas).toList());
+      }
+      case Request.LiftTimeToLive lift ->
+          base.buckets().stream()
+              .filter(bucket -> bucket.id() == lift.bucket())
+              .forEach(bucket -> putBucket(bucket.withoutTimeToLive()));
+      default -> change((Request.Change) request);
     }
     if (isChanged && build().encode().length > Message.MAX_CLIENT_BODY) {
       throw new KvException("the cluster's metadata would exceed 1 MB: drop buckets first");
@@ -217,16 +223,11 @@ public final class TopologyBuilder {
           "the values of %s have %d versions of their type already: copy them to a new bucket"
               .formatted(bucket.name(), MAX_TYPES));
     }
-    BucketDefinition next =
-        new BucketDefinition(
-            bucket.id(),
-            bucket.name(),
-            bucket.model(),
-            bucket.storage(),
-            bucket.replicas(),
-            bucket.key(),
-            types);
-    isChanged |= !next.equals(buckets.put(next.name(), next));
+    putBucket(bucket.withValues(types));
+  }
+
+  private void putBucket(BucketDefinition bucket) {
+    isChanged |= !bucket.equals(buckets.put(bucket.name(), bucket));
   }
 
   private BucketDefinition create(Request.Define request) {

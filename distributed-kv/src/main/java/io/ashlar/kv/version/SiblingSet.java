@@ -5,6 +5,8 @@ import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -76,6 +78,14 @@ public final class SiblingSet {
   /** Returns what a reader of this set has seen: the vector without the values. */
   public SiblingSet context() {
     return new SiblingSet(vector, EMPTY.values);
+  }
+
+  /** Returns the values that a write with the given {@link #context} replaces. */
+  public List<byte[]> valuesReplacedBy(SiblingSet context) {
+    return values.entrySet().stream()
+        .filter(sibling -> context.replaces(sibling.getKey(), /* floor= */ 0))
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   /** Returns the greatest counter in the vector. */

@@ -30,6 +30,7 @@ class RequestFuzzTest {
         Stream.<Request>of(
                 new Request.Define("bucket", Model.values()[0], BucketStorage.SYNC, 3, type, type),
                 new Request.Drop(1),
+                new Request.LiftTimeToLive(1),
                 new Request.Change(Host.of("ada"), "localhost:1", "bob"),
                 new Request.Recover(1, List.of("bucket")),
                 new Request.Refresh())

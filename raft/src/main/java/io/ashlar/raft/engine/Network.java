@@ -49,6 +49,8 @@ final class Network implements PeerHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Network.class);
   private static final String CHANNEL = "raft";
 
+  final PeerSchemas schemas;
+
   private final RaftSettings settings;
   private final Peers peers;
   private final RaftCore core;
@@ -100,6 +102,7 @@ final class Network implements PeerHandler {
     this.rollbacks = rollbacks;
     this.mayBootstrap = mayBootstrap;
     this.inputs = inputs;
+    this.schemas = new PeerSchemas(settings.commands());
     this.version = settings.stateMachine().version();
   }
 
@@ -193,9 +196,13 @@ final class Network implements PeerHandler {
     peers.flush();
   }
 
-  /** Sends the current handshake to all peers. */
+  /**
+   * Sends the current handshake to all peers. Only this message describes the commands, because
+   * that may exceed the size limit of a channel's first handshake.
+   */
   void announce() {
-    connected.keySet().forEach(name -> send(name, handshakeFor(name)));
+    byte[] commands = schemas.own.description();
+    connected.keySet().forEach(name -> send(name, handshakeFor(name).withCommands(commands)));
   }
 
   /** Returns whether this member or a connected one has a state machine. */
@@ -345,6 +352,8 @@ final class Network implements PeerHandler {
       if (!listsOwnName(sender) && isSuperseded(handshake)) {
         rejoin();
       } else {
+        schemas.update(peer.name(), handshake.commands().array());
+        schemas.retain(core.membership(), connected.keySet());
         update(peer.name(), handshake);
       }
     } else {

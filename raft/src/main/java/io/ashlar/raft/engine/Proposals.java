@@ -62,6 +62,8 @@ final class Proposals {
   /** Whether any member is known to have a state machine. */
   private final BooleanSupplier expectsState;
 
+  private final PeerSchemas schemas;
+
   /** The calls that the event loop has not seen yet. Any thread adds to this queue. */
   private final Queue<Proposal.Call> added = new ConcurrentLinkedQueue<>();
 
@@ -81,7 +83,9 @@ final class Proposals {
       Timeouts timeouts,
       Admission admission,
       LongSupplier ticker,
-      BooleanSupplier expectsState) {
+      BooleanSupplier expectsState,
+      PeerSchemas schemas) {
+    this.schemas = schemas;
     this.ticker = ticker;
     this.expectsState = expectsState;
     this.admission = admission;
@@ -185,7 +189,7 @@ final class Proposals {
     try {
       int needed = machine.versionOf(command);
       return needed <= version && command.length > 0
-          ? null
+          ? schemas.objectionTo(command, core.membership())
           : "the command needs version "
               + needed
               + ", and the group has version "

@@ -31,6 +31,7 @@ public record RaftSettings(
     @Nullable Peers sharedPeers,
     @Nullable Transport transport,
     StateMachine stateMachine,
+    CommandSchema commands,
     long maxLogBytes,
     Duration electionTimeout,
     Duration timeout,

@@ -21,6 +21,8 @@ import java.util.function.IntFunction;
  * @param membershipIndex the index of its membership
  * @param membership its newest membership
  * @param connected the ids of the members that it is connected with
+ * @param commands the description of the commands that it knows, or no bytes. Earlier releases
+ *     neither send nor read it
  */
 public record Handshake(
     Progress progress,
@@ -30,9 +32,32 @@ public record Handshake(
     List<String> founders,
     long membershipIndex,
     Membership membership,
-    List<Integer> connected)
+    List<Integer> connected,
+    ByteBuffer commands)
     implements EngineMessage {
   private static final byte VERSION = 4;
+
+  /** Creates a handshake without a description of commands. */
+  public Handshake(
+      Progress progress,
+      ObservedProgress observed,
+      String address,
+      int version,
+      List<String> founders,
+      long membershipIndex,
+      Membership membership,
+      List<Integer> connected) {
+    this(
+        progress,
+        observed,
+        address,
+        version,
+        founders,
+        membershipIndex,
+        membership,
+        connected,
+        ByteBuffer.allocate(0));
+  }
 
   /** Returns the sender's incarnation. */
   public int id() {
@@ -42,7 +67,29 @@ public record Handshake(
   /** Returns this handshake without the claim that the sender's directory is new. */
   public Handshake withoutFounders() {
     return new Handshake(
-        progress, observed, address, version, List.of(), membershipIndex, membership, connected);
+        progress,
+        observed,
+        address,
+        version,
+        List.of(),
+        membershipIndex,
+        membership,
+        connected,
+        commands);
+  }
+
+  /** Returns this handshake with a description of commands. */
+  public Handshake withCommands(byte[] description) {
+    return new Handshake(
+        progress,
+        observed,
+        address,
+        version,
+        founders,
+        membershipIndex,
+        membership,
+        connected,
+        ByteBuffer.wrap(description));
   }
 
   @Override
@@ -72,6 +119,11 @@ public record Handshake(
     out.writeLong(membershipIndex);
     out.writeArray(membership.encode());
     Fields.writeAll(out, connected, out::writeInt);
+    if (commands.hasRemaining()) {
+      byte[] description = new byte[commands.remaining()];
+      commands.get(commands.position(), description);
+      out.writeArray(description);
+    }
     return out.toByteArray();
   }
 
@@ -96,6 +148,7 @@ public record Handshake(
         Fields.readAll(in, () -> Fields.text(in)),
         in.readLong(),
         Fields.membership(Fields.array(in)),
-        Fields.readAll(in, in::readInt));
+        Fields.readAll(in, in::readInt),
+        ByteBuffer.wrap(in.remaining() > 0 ? Fields.array(in) : new byte[0]));
   }
 }

@@ -11,6 +11,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -94,18 +95,34 @@ final class DeclaredException {
    * message, or none of them (position -1).
    */
   private void addCreators(Constructor<?> constructor) {
-    Class<?>[] parameters = constructor.getParameterTypes();
+    Parameter[] parameters = constructor.getParameters();
     for (int message = -1; message < parameters.length; message++) {
       List<Integer> arguments = new ArrayList<>();
       for (int i = 0; i < parameters.length; i++) {
-        boolean isMessage = i == message && parameters[i] == String.class;
-        arguments.add(isMessage ? MESSAGE : indexOfValue(parameters[i], arguments));
+        boolean isMessage = i == message && parameters[i].getType() == String.class;
+        arguments.add(isMessage ? MESSAGE : indexByName(parameters[i]));
+      }
+      for (int i = 0; i < parameters.length; i++) {
+        if (arguments.get(i) == NO_VALUE) {
+          arguments.set(i, indexOfValue(parameters[i].getType(), arguments));
+        }
       }
       Creator creator = new Creator(constructor, arguments);
       if (!arguments.contains(NO_VALUE) && !creators.contains(creator)) {
         creators.add(creator);
       }
     }
+  }
+
+  /** Returns the index of the field with a parameter's name and type, or {@link #NO_VALUE}. */
+  private int indexByName(Parameter parameter) {
+    for (int i = 0; i < fields.size(); i++) {
+      Field field = fields.get(i);
+      if (field.getName().equals(parameter.getName()) && field.getType() == parameter.getType()) {
+        return FIRST_FIELD + i;
+      }
+    }
+    return NO_VALUE;
   }
 
   /**
@@ -196,9 +213,21 @@ final class DeclaredException {
       }
     }
     if (closest == null) {
-      throw Objects.requireNonNull(rejection);
+      throw explained(Objects.requireNonNull(rejection));
     }
     return closest;
+  }
+
+  private InvocationTargetException explained(InvocationTargetException rejection) {
+    boolean hasNames =
+        creators.stream()
+            .flatMap(creator -> Stream.of(creator.constructor.getParameters()))
+            .allMatch(Parameter::isNamePresent);
+    return hasNames
+        ? rejection
+        : new InvocationTargetException(
+            rejection.getCause(),
+            "the class has no parameter names, so parameters of one type were filled in the order of the fields. If that is wrong, compile it with -parameters, and do not use jlink --strip-debug, which removes the names");
   }
 
   /**

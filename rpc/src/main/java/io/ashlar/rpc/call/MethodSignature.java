@@ -152,6 +152,7 @@ public record MethodSignature(
                     </plugin>
             Gradle: tasks.withType<JavaCompile> { options.compilerArgs.add("-parameters") }
             Kotlin: kotlin { compilerOptions { javaParameters = true } }
+          Do not use jlink --strip-debug, which removes the names again.
           """
               .formatted(method));
     }

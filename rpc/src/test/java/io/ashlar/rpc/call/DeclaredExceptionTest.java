@@ -68,6 +68,18 @@ class DeclaredExceptionTest {
     }
   }
 
+  /** Its parameters have another order than its fields. */
+  static final class MailException extends Exception {
+    final String address;
+    final String name;
+
+    MailException(String name, String address) {
+      super("cannot reach " + name + " at " + address.substring(address.indexOf('@')));
+      this.name = name;
+      this.address = address;
+    }
+  }
+
   interface Payments {
     void pay()
         throws DeclinedException,
@@ -75,6 +87,7 @@ class DeclaredExceptionTest {
             NoCardException,
             ExpiredException,
             BusinessException,
+            MailException,
             GatewayException;
   }
 
@@ -83,6 +96,7 @@ class DeclaredExceptionTest {
         new DeclinedException("declined", "E42"),
         new BusinessException(409, "sold out"),
         new GatewayException(5, "502", "bad gateway", null),
+        new MailException("Ann", "ann@example.com"),
         new NoUserException("7"),
         new NoCardException("7"),
         new ExpiredException("expired", null));

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write throws an {@link IllegalArgumentException} if the combined length of the key and the
  * tree name, plus one byte, exceeds a quarter of {@link BTreeOptionsBuilder#pageBytes}, or if the
- * transaction exceeds {@link BTreeOptionsBuilder#maxTransactionBytes}.
+ * transaction exceeds {@link BTreeOptionsBuilder#maxTransactionBytes}. It throws an {@link
+ * IllegalStateException} if it would erase a part of a {@linkplain
+ * io.ashlar.storage.log.StorageCodec#recordValues record value} that this release's type lacks.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

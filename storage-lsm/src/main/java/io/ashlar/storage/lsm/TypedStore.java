@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Durability and errors are those of the store. A {@link WriteBatch} changes several views
  * atomically, and {@link #at} reads several views as of one moment.
  *
+ * <p>A write throws an {@link IllegalStateException} if it would erase a part of a {@linkplain
+ * StorageCodec#recordValues record value} that this release's type lacks. A batch checks that when
+ * the write is added to it.
+ *
  * <p><b>Raw keys.</b> The entries are ordinary entries of the store, whose keys begin with the byte
  * 0xFF and the view's name: see {@link #rawKey}. The store's iterators and range deletions include
  * them. If you also write raw keys, those must not begin with 0xFF, which no UTF-8 string does.
@@ -262,6 +266,7 @@ public final class TypedStore<K, V> {
       if (!found.equals(expected) && !Arrays.equals(space.rawValue(found), rawExpected)) {
         return false;
       }
+      space.codecs.requireReplaceable(stored);
       if (store.writeIfEquals(batch, rawKey, stored)) {
         return true;
       }
@@ -289,7 +294,11 @@ public final class TypedStore<K, V> {
             checkedSpace().rawKey(key),
             current -> {
               V next = function.apply(space.valueOrNull(current));
-              return next == null ? null : space.rawValue(next);
+              if (next == null) {
+                return null;
+              }
+              space.codecs.requireReplaceable(current);
+              return space.rawValue(next);
             },
             space.codecs));
   }

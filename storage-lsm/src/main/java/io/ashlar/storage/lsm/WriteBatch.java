@@ -104,7 +104,7 @@ public final class WriteBatch {
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value) {
     KeySpace<K, V> space = spaceOf(view);
-    return put(space.rawKey(key), space.rawValue(value)).writtenWith(space.codecs);
+    return put(replaceableKey(view, space, key), space.rawValue(value)).writtenWith(space.codecs);
   }
 
   /**
@@ -122,7 +122,17 @@ public final class WriteBatch {
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Instant until) {
     KeySpace<K, V> space = spaceOf(view);
-    return put(space.rawKey(key), space.rawValue(value), until).writtenWith(space.codecs);
+    return put(replaceableKey(view, space, key), space.rawValue(value), until)
+        .writtenWith(space.codecs);
+  }
+
+  /** Returns a raw key, unless its stored value has data that the view's codecs would erase. */
+  private static <K, V> byte[] replaceableKey(TypedStore<K, V> view, KeySpace<K, V> space, K key) {
+    byte[] rawKey = space.rawKey(key);
+    if (space.codecs.mayErase()) {
+      space.codecs.requireReplaceable(view.store.get(rawKey));
+    }
+    return rawKey;
   }
 
   /** Records that the batch puts an entry into a view. */

@@ -217,6 +217,17 @@ public final class KvTool {
   }
 
   @Command(
+      name = "lift-time-to-live",
+      description =
+          "Lets a bucket accept values without an expiry again. Exits with 1 if it does not exist.")
+  int liftTimeToLive(
+      @Mixin ClientOptions cluster, @Parameters(paramLabel = "BUCKET") String bucket) {
+    try (KvClient client = cluster.connect()) {
+      return client.liftTimeToLive(bucket) ? 0 : 1;
+    }
+  }
+
+  @Command(
       description = "Replaces the metadata group after most nodes have lost their directories.")
   void recover(
       @Mixin ClientOptions cluster,

@@ -153,8 +153,10 @@ class KvToolTest {
     assertThat(client("backup", backup)).isZero();
     assertThat(client("delete", "France")).isZero();
     assertThat(client("get", "France")).isOne();
+    assertThat(client("lift-time-to-live", "default")).isZero();
     assertThat(client("drop", "default")).isZero();
     assertThat(client("drop", "default")).isOne();
+    assertThat(client("lift-time-to-live", "default")).isOne();
     assertThat(client("recover")).isOne();
     assertThat(output).contains("nothing to recover");
     assertThat(client("restore", backup)).as(output).isZero();

@@ -138,6 +138,10 @@ public final class TransactionState implements ReadState {
 
   /** Sets an entry. The arrays belong to this transaction from now on. */
   public void put(CodecUse codecs, byte[] key, byte[] value) {
+    if (codecs.mayErase()) {
+      // Validating this read would make blind writes conflict, which they otherwise never do.
+      codecs.requireReplaceable(get(key, /* isValidated= */ false));
+    }
     writingCodecs.add(codecs, committed());
     write(Cell.of(key, value));
   }

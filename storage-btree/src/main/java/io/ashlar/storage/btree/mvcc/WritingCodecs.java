@@ -6,8 +6,10 @@ import io.ashlar.storage.log.codec.CodecNotes;
 import io.ashlar.storage.log.codec.CodecUse;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class WritingCodecs {
   private final WriteSet writes;
   private final Map<String, CodecUse> byTree = new HashMap<>(2);
+
+  /** The codecs that have put entries into a tree after other ones, and may add a version. */
+  private Set<CodecUse> laterWriters = Set.of();
 
   /**
    * The codecs that were last stored in the map. Most transactions need no lookup because of it.
@@ -35,6 +40,10 @@ final class WritingCodecs {
     CodecUse earlier = byTree.get(writer.name());
     if (earlier != null && earlier != writer && hasPuts(earlier)) {
       requireCompatible(writer, snapshot);
+      if (!laterWriters.contains(writer)) {
+        laterWriters = new LinkedHashSet<>(laterWriters);
+        laterWriters.add(writer);
+      }
     } else {
       byTree.put(writer.name(), writer);
       last = writer;
@@ -60,8 +69,14 @@ final class WritingCodecs {
   /** Adds the notes that the puts need in the version after the latest one. */
   void addNotes(CodecNotes notes, Version latest) {
     for (CodecUse writer : byTree.values()) {
-      if (!notes.isRecorded(writer)) {
+      if (!notes.isRecorded(writer) || !laterWriters.isEmpty()) {
         List<CodecUse> writers = new ArrayList<>(byTree.values());
+        // A contradicting writer was accepted only if its entries are gone, or have no note.
+        laterWriters.stream()
+            .filter(later ->
+                writers.stream()
+                    .noneMatch(each -> each.name().equals(later.name()) && each.contradicts(later)))
+            .forEachOrdered(writers::add);
         writers.removeIf(each -> !hasPuts(each));
         notes.record(
             writers,

@@ -92,6 +92,10 @@ public interface StorageCodec<T> {
    * fields, or add one that has the annotation {@code io.ashlar.network.codec.Default}. Decoding
    * throws a {@code CodecException} that names the field if a value cannot be converted.
    *
+   * <p>A write throws an {@link IllegalStateException} if it would erase data that another release
+   * of the application has stored, in a field, constant or variant that this type lacks. List those
+   * that you remove on purpose in {@code @Removed}.
+   *
    * <p>To rename a field, give it {@code @StoredAs} with its old name. Without that, decoding
    * fails: a stored value must not both have an unknown field and lack one that has no {@code
    * Default}.

@@ -5,7 +5,7 @@ import java.util.Set;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.storage.log", "io.ashlar.network.codec");
+    super("io.ashlar.storage.log", "io.ashlar.network.bytes", "io.ashlar.network.codec");
   }
 
   /** These packages use the public exceptions, values and interfaces of the root package. */

@@ -24,6 +24,7 @@ public final class ByteInput {
   private int depth;
   private boolean keepsUnpairedSurrogates;
   private @Nullable CollectionKinds collectionKinds;
+  private @Nullable SharedObjects sharedObjects;
 
   /**
    * Creates an input.
@@ -63,6 +64,23 @@ public final class ByteInput {
   /** {@return the argument of {@link #keepCollectionKinds}, or null} */
   public @Nullable CollectionKinds collectionKinds() {
     return collectionKinds;
+  }
+
+  /**
+   * Makes the compact codec restore an object that was written more than once as one object. The
+   * array must hold the bytes at the same positions as the output did.
+   *
+   * @param shared the {@linkplain SharedObjects#decode decoded} notes of the output
+   * @return this input
+   */
+  public ByteInput keepSharedObjects(SharedObjects shared) {
+    sharedObjects = Objects.requireNonNull(shared, "shared");
+    return this;
+  }
+
+  /** {@return the argument of {@link #keepSharedObjects}, or null} */
+  public @Nullable SharedObjects sharedObjects() {
+    return sharedObjects;
   }
 
   /**

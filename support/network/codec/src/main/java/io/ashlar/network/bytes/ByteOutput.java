@@ -34,6 +34,7 @@ public final class ByteOutput {
   private int depth;
   private boolean keepsUnpairedSurrogates;
   private @Nullable CollectionKinds collectionKinds;
+  private @Nullable SharedObjects sharedObjects;
 
   /**
    * Creates an empty output.
@@ -70,6 +71,23 @@ public final class ByteOutput {
   /** {@return the argument of {@link #keepCollectionKinds}, or null} */
   public @Nullable CollectionKinds collectionKinds() {
     return collectionKinds;
+  }
+
+  /**
+   * Makes the compact codec note the mutable objects that it writes more than once. The bytes stay
+   * the same.
+   *
+   * @param shared receives the notes
+   * @return this output
+   */
+  public ByteOutput keepSharedObjects(SharedObjects shared) {
+    sharedObjects = Objects.requireNonNull(shared, "shared");
+    return this;
+  }
+
+  /** {@return the argument of {@link #keepSharedObjects}, or null} */
+  public @Nullable SharedObjects sharedObjects() {
+    return sharedObjects;
   }
 
   /**
@@ -324,6 +342,9 @@ public final class ByteOutput {
       System.arraycopy(bytes, start, bytes, start + more, length);
       if (collectionKinds != null) {
         collectionKinds.move(start, more);
+      }
+      if (sharedObjects != null) {
+        sharedObjects.move(start, more);
       }
     }
     position = start - reserved;

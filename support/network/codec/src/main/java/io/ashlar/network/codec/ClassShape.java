@@ -5,12 +5,11 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,13 +22,14 @@ import org.jspecify.annotations.Nullable;
  * A bean, a Kotlin data class or another class of the application: its fields, except static and
  * transient ones. Getters and setters are not called.
  *
- * <p>An object is created by the constructor without parameters, or else by one whose parameters
- * have the types of the first fields. The fields are set afterwards, so their values are right even
- * if the parameters mean something else.
+ * <p>An object is created by the constructor without parameters, or else by {@linkplain
+ * FieldConstructor one whose parameters are fields}. The fields are set afterwards, so their values
+ * are right even if the parameters mean something else.
  */
 final class ClassShape extends StructShape {
   final List<Field> declared = new ArrayList<>();
-  private final Constructor<?> constructor;
+  private final List<FieldConstructor> constructors;
+  private final FieldConstructor constructor;
 
   /** The only instance of a Kotlin object, or null. */
   private @Nullable Object singleton;
@@ -55,16 +55,21 @@ final class ClassShape extends StructShape {
     if (declared.stream().map(Field::getName).distinct().count() < declared.size()) {
       throw new IllegalArgumentException(type.getName() + " hides a field of its superclass");
     }
-    constructor =
+    constructors =
         Stream.of(type.getDeclaredConstructors())
-            .filter(this::takesFirstFields)
+            .flatMap(each -> FieldConstructor.match(each, declared).stream())
+            .toList();
+    // Preferring the order of the fields keeps the choice independent of the compiler's options.
+    constructor =
+        constructors.stream()
             .max(
-                Comparator.comparingInt(each ->
-                    each.getParameterCount() == 0 ? Integer.MAX_VALUE : each.getParameterCount()))
+                Comparator.comparing(FieldConstructor::takesFirstFields)
+                    .thenComparing(each -> each.fields().isEmpty())
+                    .thenComparingInt(each -> each.fields().size()))
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     type.getName()
-                        + " needs a constructor without parameters, or one with its fields in their order"));
+                        + " needs a constructor without parameters, or one with its fields in their order. If it is compiled with -parameters, parameters with the names of fields may have any order"));
   }
 
   private static boolean isState(Field field) {
@@ -87,19 +92,16 @@ final class ClassShape extends StructShape {
             .anyMatch(method -> method.getName().matches("write(Object|External|Replace)"));
   }
 
-  private boolean takesFirstFields(Constructor<?> candidate) {
-    return List.of(candidate.getParameterTypes())
-        .equals(
-            declared.stream().limit(candidate.getParameterCount()).map(Field::getType).toList());
-  }
-
   /** Returns a field and its constructor parameters, where Kotlin puts a property's annotations. */
   List<AnnotatedElement> declarationsOf(int field) {
     List<AnnotatedElement> declarations = new ArrayList<>(List.of(declared.get(field)));
-    for (Constructor<?> each : type.getDeclaredConstructors()) {
-      if (takesFirstFields(each) && field < each.getParameterCount()) {
-        requireUnambiguous(each.getParameters()[field], declared.get(field));
-        declarations.add(each.getParameters()[field]);
+    for (FieldConstructor each : constructors) {
+      if (each.takesFirstFields() || each.equals(constructor)) {
+        each.parameterOf(field)
+            .ifPresent(parameter -> {
+              requireUnambiguous(parameter, declared.get(field));
+              declarations.add(parameter);
+            });
       }
     }
     return declarations;
@@ -135,10 +137,10 @@ final class ClassShape extends StructShape {
     }
     @Nullable Object[] initial;
     try {
-      Stream<Part> parameters = fields.stream().limit(constructor.getParameterCount());
       initial =
           valuesOf(
-              constructor.newInstance(parameters.map(part -> part.shape().absent()).toArray()));
+              constructor.newInstance(
+                  fields.stream().map(part -> part.shape().absent()).toArray()));
     } catch (ReflectiveOperationException demandsRealArguments) {
       return;
     }
@@ -189,7 +191,7 @@ final class ClassShape extends StructShape {
 
   @Override
   List<MethodHandle> prepare() throws ReflectiveOperationException {
-    constructor.setAccessible(true);
+    constructor.constructor().setAccessible(true);
     declared.forEach(field -> field.setAccessible(true));
     for (Field field : type.getFields()) {
       if (declared.isEmpty() && field.getName().equals("INSTANCE") && field.getType() == type) {
@@ -199,7 +201,7 @@ final class ClassShape extends StructShape {
     }
     boolean isBean =
         singleton == null
-            && constructor.getParameterCount() == 0
+            && constructor.fields().isEmpty()
             && declared.stream().noneMatch(field -> Modifier.isFinal(field.getModifiers()));
     beanReader = isBean ? newBeanReader() : null;
     List<MethodHandle> getters = new ArrayList<>();
@@ -223,7 +225,9 @@ final class ClassShape extends StructShape {
         MethodHandles.dropArguments(MethodHandles.identity(Object.class), 1, ByteInput.class);
     return MethodHandles.foldArguments(
         MethodHandles.foldArguments(returnBean, FieldHandles.inOrder(steps, step)),
-        lookup.unreflectConstructor(constructor).asType(MethodType.methodType(Object.class)));
+        lookup
+            .unreflectConstructor(constructor.constructor())
+            .asType(MethodType.methodType(Object.class)));
   }
 
   @Override
@@ -243,7 +247,12 @@ final class ClassShape extends StructShape {
     if (singleton != null) {
       return singleton;
     }
-    Object value = constructor.newInstance(Arrays.copyOf(values, constructor.getParameterCount()));
+    Object value;
+    try {
+      value = constructor.newInstance(values);
+    } catch (InvocationTargetException e) {
+      throw constructor.explain(e);
+    }
     for (int i = 0; i < values.length; i++) {
       assign(declared.get(i), value, values[i]);
     }

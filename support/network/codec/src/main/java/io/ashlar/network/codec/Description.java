@@ -4,11 +4,16 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One type as its writer has described it: the names and types of its parts, but never the name of
@@ -47,15 +52,63 @@ final class Description {
   final List<String> names = new ArrayList<>();
   final List<Description> parts = new ArrayList<>();
 
+  /** Whether the writer has sent the next two fields. They are empty otherwise. */
+  boolean hasDefaults;
+
+  /** For each field of a record, its default in the writer's codec, or null if it has none. */
+  final List<byte @Nullable []> defaults = new ArrayList<>();
+
+  /** The names in {@link Removed}. */
+  Set<String> removed = Set.of();
+
   /** The first index of each name. A hostile writer can have 20,000, too many for a search. */
   private Map<String, Integer> indexes = Map.of();
 
   private Description() {}
 
   /** Describes a shape and all shapes in it, each of them once. */
-  @SuppressWarnings("EnumOrdinal") // the order is the format
   static byte[] encode(Shape root) {
-    List<Shape> shapes = new ArrayList<>(List.of(root.onTheWire()));
+    return withinLimit(encodeTable(root, new ArrayList<>()));
+  }
+
+  /**
+   * Appends the defaults and the removed names to the result of {@link #encode}. Releases that do
+   * not know this appendix ignore it.
+   *
+   * @param formats returns the format in which a default is encoded
+   */
+  static byte[] encodeWithDefaults(Shape root, Function<Shape, Format<Object>> formats) {
+    List<Shape> shapes = new ArrayList<>();
+    ByteOutput out = encodeTable(root, shapes);
+    for (Shape shape : shapes) {
+      if (canChange(shape.outline().kind)) {
+        out.writeVarint(shape.removedNames().size());
+        shape.removedNames().forEach(out::writeText);
+      }
+      shape.encodeDefaults(formats).forEach(out::writeArray);
+    }
+    return withinLimit(out);
+  }
+
+  /** Returns whether a description has the same table as a shape's own, or is empty. */
+  static boolean isOf(Shape shape, byte[] description) {
+    if (description.length == 0) {
+      return true;
+    }
+    byte[] own = encode(shape);
+    return Arrays.equals(
+        own, 0, own.length, description, 0, Math.min(own.length, description.length));
+  }
+
+  /** Returns whether a release can add and remove parts of a stored type of this kind. */
+  private static boolean canChange(Kind kind) {
+    return kind == Kind.RECORD || kind == Kind.ENUM || kind == Kind.UNION;
+  }
+
+  /** Encodes the table of types, and adds their shapes to an empty list in the same order. */
+  @SuppressWarnings("EnumOrdinal") // the order is the format
+  private static ByteOutput encodeTable(Shape root, List<Shape> shapes) {
+    shapes.add(root.onTheWire());
     ByteOutput table = new ByteOutput(64);
     for (int i = 0; i < shapes.size(); i++) {
       Outline outline = shapes.get(i).outline();
@@ -74,6 +127,10 @@ final class Description {
     out.writeByte(VERSION);
     out.writeVarint(shapes.size());
     out.writeBytes(table.array(), 0, table.size());
+    return out;
+  }
+
+  private static byte[] withinLimit(ByteOutput out) {
     if (out.size() > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the description of the types has " + out.size() + " bytes, the maximum is " + MAX_BYTES);
@@ -110,7 +167,24 @@ final class Description {
       each.indexPartsByName();
     }
     require(!all.isEmpty());
+    if (in.remaining() > 0) {
+      all.forEach(each -> each.readDefaults(in));
+    }
     return all.get(0);
+  }
+
+  private void readDefaults(ByteInput in) {
+    hasDefaults = true;
+    int count = canChange(kind) ? readBelow(in.remaining(), in) : 0;
+    if (count > 0) {
+      removed = new HashSet<>();
+      for (int i = 0; i < count; i++) {
+        removed.add(String.valueOf(in.readText()));
+      }
+    }
+    if (kind == Kind.RECORD) {
+      parts.forEach(_ -> defaults.add(in.readArray()));
+    }
   }
 
   private static int readBelow(int limit, ByteInput in) {
@@ -135,8 +209,13 @@ final class Description {
     };
   }
 
+  /** Returns whether versions match the parts by name, and not by position. */
+  boolean hasNamedParts() {
+    return canChange(kind) || kind == Kind.PARAMETERS;
+  }
+
   private void indexPartsByName() {
-    if (kind == Kind.RECORD || kind == Kind.UNION || kind == Kind.PARAMETERS) {
+    if (hasNamedParts()) {
       // Unlike Map.of, a HashMap stays fast if the writer chooses names with equal hash codes.
       indexes = new HashMap<>();
       for (int i = 0; i < names.size(); i++) {
@@ -145,7 +224,7 @@ final class Description {
     }
   }
 
-  /** Returns the index of a field, a variant or a parameter, or -1 if the writer lacks it. */
+  /** Returns the index of a field, constant, variant or parameter, or -1 if the writer lacks it. */
   int indexOf(String name) {
     return indexes.getOrDefault(name, -1);
   }

@@ -7,6 +7,7 @@ import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
   private final Class<?> type;
   private final Object[] constants;
   private final List<String> names;
+  private final SortedSet<String> removed;
   private final Map<String, Object> byName = new HashMap<>();
 
   /** Stands in for unknown constants; null if they are errors. */
@@ -26,6 +28,7 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
     this.names =
         Stream.of(constants).map(each -> Part.nameOf(fieldOf(each), javaName(each))).toList();
     Part.requireDistinct(type, names);
+    this.removed = Part.removedFrom(type, names);
     for (int i = 0; i < constants.length; i++) {
       byName.put(names.get(i), constants[i]);
     }
@@ -72,6 +75,11 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
   @Override
   Description.Outline outline() {
     return new Description.Outline(Description.Kind.ENUM, names, List.of());
+  }
+
+  @Override
+  SortedSet<String> removedNames() {
+    return removed;
   }
 
   @Override

@@ -44,6 +44,18 @@ public interface Format<T> extends Decoder<T> {
   }
 
   /**
+   * Returns the {@link #description}, followed by the defaults of the fields and the names in
+   * {@link Removed}, which a {@link LossCheck} needs. Store it instead of the description if other
+   * versions may overwrite or apply the values. {@link #decoderOf} accepts both.
+   *
+   * @return up to 60,000 bytes; none if the values describe themselves
+   * @throws IllegalArgumentException if the type is too large for that
+   */
+  default byte[] descriptionWithDefaults() {
+    return description();
+  }
+
+  /**
    * Returns a decoder of values that were written for another version of the type. It throws a
    * {@link CodecException} that names the difference if a value cannot be converted.
    *

@@ -72,8 +72,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
         in -> Double.longBitsToDouble(in.readLong()));
     SHAPES.put(
         String.class, plain(String.class, (v, out) -> out.writeExactText(v), ByteInput::readText));
-    SHAPES.put(
-        byte[].class, plain(byte[].class, (v, out) -> out.writeArray(v), ByteInput::readArray));
+    SHAPES.put(byte[].class, plain(byte[].class, ScalarShape::writeBytes, ScalarShape::readBytes));
     flagged(Void.class, (v, out) -> {}, ScalarShape::readVoid);
     flagged(UUID.class, ScalarShape::writeUuid, in -> new UUID(in.readLong(), in.readLong()));
     flagged(
@@ -280,6 +279,16 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
 
   private static void writeBoolean(boolean value, ByteOutput out) {
     out.writeByte(value ? 1 : 0);
+  }
+
+  private static void writeBytes(byte @Nullable [] value, ByteOutput out) {
+    noteObject(value, out);
+    out.writeArray(value);
+  }
+
+  private static byte @Nullable [] readBytes(ByteInput in) {
+    int place = in.position();
+    return (byte[]) firstCopy(in, place, in.readArray());
   }
 
   /** A {@code Void} is always null, so its flag is all that may be sent. */

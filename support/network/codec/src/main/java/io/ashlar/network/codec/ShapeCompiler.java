@@ -199,6 +199,7 @@ final class ShapeCompiler {
         union.add(permitted, shape(variant));
       }
     }
+    union.addRemoved(sealed.raw);
   }
 
   /**

@@ -7,7 +7,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InaccessibleObjectException;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   /** Set by {@link #link}, because a type can contain itself. */
   List<Part> fields = List.of();
 
+  private SortedSet<String> removed = Collections.emptySortedSet();
   private MethodHandle[] getters = {};
   private MethodHandle writer = MethodHandles.empty(FieldHandles.WRITER);
 
@@ -34,7 +37,9 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   /** Completes the shape, once those of its fields are known. */
   final void link(List<Part> newFields) {
     fields = List.copyOf(newFields);
-    Part.requireDistinct(type, fields.stream().map(Part::name).toList());
+    List<String> names = fields.stream().map(Part::name).toList();
+    Part.requireDistinct(type, names);
+    removed = Part.removedFrom(type, names);
     try {
       List<MethodHandle> exact = prepare();
       writer = FieldHandles.writer(exact, fields);
@@ -63,6 +68,9 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
       return;
     }
     requireExactClass(value);
+    if (this instanceof ClassShape) { // A record cannot change, but its components note themselves.
+      noteObject(value, out);
+    }
     int expected = expectedLength;
     int start = out.beginBlock(expected);
     try {
@@ -78,7 +86,8 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
 
   @Override
   public final @Nullable Object read(ByteInput in) {
-    return read(in, null);
+    int place = in.position();
+    return firstCopy(in, place, read(in, null));
   }
 
   private @Nullable Object read(
@@ -103,6 +112,16 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   }
 
   @Override
+  final List<byte @Nullable []> encodeDefaults(Function<Shape, Format<Object>> formats) {
+    return fields.stream().<byte @Nullable []>map(field -> field.encodeDefault(formats)).toList();
+  }
+
+  @Override
+  final SortedSet<String> removedNames() {
+    return removed;
+  }
+
+  @Override
   final boolean isRecursive() {
     return true;
   }
@@ -111,7 +130,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   final Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Function<ByteInput, @Nullable Object[]> values =
         Part.decoder(fields, writer, resolution, type.getSimpleName() + ".");
-    return in -> read(in, values);
+    return sharing(in -> read(in, values));
   }
 
   @Override

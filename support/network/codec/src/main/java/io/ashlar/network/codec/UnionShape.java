@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ final class UnionShape extends Shape implements TypeModel.Union {
   private final Class<?> type;
   private final List<Class<?>> classes = new ArrayList<>();
   private final List<Part> variants = new ArrayList<>();
+  private final SortedSet<String> removed = new TreeSet<>();
 
   UnionShape(Class<?> type) {
     this.type = type;
@@ -34,6 +37,11 @@ final class UnionShape extends Shape implements TypeModel.Union {
     }
     classes.add(variant);
     variants.add(new Part(name, shape, /* missing= */ null, /* declared= */ null));
+  }
+
+  /** Adds the removed variants of this type or of a sealed subtype, after its other variants. */
+  void addRemoved(Class<?> sealed) {
+    removed.addAll(Part.removedFrom(sealed, variants.stream().map(Part::name).toList()));
   }
 
   static CodecException unknownVariant(Class<?> type, String name) {
@@ -62,6 +70,11 @@ final class UnionShape extends Shape implements TypeModel.Union {
   @Override
   Description.Outline outline() {
     return Part.outline(Description.Kind.UNION, variants);
+  }
+
+  @Override
+  SortedSet<String> removedNames() {
+    return removed;
   }
 
   @Override

@@ -4,16 +4,29 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.storage.log.StorageCodec;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The stored description of the codecs of a tree or view: see {@code docs/formats/keys.md}. */
-public record CodecNote(Meaning keys, Meaning values) {
+/**
+ * The stored description of the codecs of a tree or view: see {@code docs/formats/keys.md}.
+ *
+ * @param versions each {@linkplain RecordValueCodec#version version} of a record value's type that
+ *     has written entries
+ */
+public record CodecNote(Meaning keys, Meaning values, Set<String> versions) {
   /** Stands for a missing note, and is never stored. */
-  public static final CodecNote NONE = new CodecNote(Meaning.UNKNOWN, Meaning.UNKNOWN);
+  public static final CodecNote NONE = new CodecNote(Meaning.UNKNOWN, Meaning.UNKNOWN, Set.of());
+
+  private static final int FIRST_VERSION_LINE = 2;
 
   static CodecNote of(StorageCodec<?> keys, StorageCodec<?> values) {
-    return new CodecNote(Meaning.of(keys), Meaning.of(values));
+    return new CodecNote(
+        Meaning.of(keys),
+        Meaning.of(values),
+        values instanceof RecordValueCodec<?> record ? Set.of(record.version) : Set.of());
   }
 
   /**
@@ -37,12 +50,29 @@ public record CodecNote(Meaning keys, Meaning values) {
     if (bytes == null) {
       return NONE;
     }
-    String[] lines = new String(bytes, UTF_8).split("\n", -1);
-    return new CodecNote(Meaning.parse(lines[0]), Meaning.parse(lines[1]));
+    List<String> lines = List.of(new String(bytes, UTF_8).split("\n", -1));
+    return new CodecNote(
+        Meaning.parse(lines.get(0)),
+        Meaning.parse(lines.get(1)),
+        Set.copyOf(lines.subList(FIRST_VERSION_LINE, lines.size())));
   }
 
   byte @Nullable [] encode() {
-    return equals(NONE) ? null : (keys.format() + "\n" + values.format()).getBytes(UTF_8);
+    StringBuilder text = new StringBuilder(keys.format() + "\n" + values.format());
+    versions.stream().sorted().forEach(version -> text.append('\n').append(version));
+    return equals(NONE) ? null : text.toString().getBytes(UTF_8);
+  }
+
+  /** Returns whether this note contradicts no codecs, like a missing one. */
+  boolean acceptsAnyCodecs() {
+    return keys.equals(Meaning.UNKNOWN) && values.equals(Meaning.UNKNOWN);
+  }
+
+  /** Returns whether this note has the same codecs as a writer's, and knows its version. */
+  boolean includes(CodecNote writer) {
+    return keys.equals(writer.keys)
+        && values.equals(writer.values)
+        && versions.containsAll(writer.versions);
   }
 
   boolean contradicts(CodecNote stored) {
@@ -63,7 +93,10 @@ public record CodecNote(Meaning keys, Meaning values) {
     }
   }
 
-  CodecNote withNamesOf(CodecNote renamed) {
-    return new CodecNote(keys.withNamesOf(renamed.keys), values.withNamesOf(renamed.values));
+  /** Adds the renamed key components and the version of a compatible writer. */
+  CodecNote extendedBy(CodecNote writer) {
+    Set<String> all = new HashSet<>(versions);
+    all.addAll(writer.versions);
+    return new CodecNote(keys.withNamesOf(writer.keys), values.withNamesOf(writer.values), all);
   }
 }

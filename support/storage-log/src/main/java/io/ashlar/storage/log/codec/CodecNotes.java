@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Instead, each new name removes the obsolete notes among a few others, which keeps their number
  * proportional to that of the names in use.
  *
+ * <p><b>A note lists the versions of a record value's type</b> that have written entries. A value
+ * does not name its own version, so a release checks it against each one that has parts which the
+ * release lacks: see {@link CodecUse#requireReplaceable}.
+ *
  * <p><b>A check is repeated only after a note has changed.</b> A <i>position</i> is the number of a
  * commit or a sequence number. A result holds for all positions from the last change on.
  *
@@ -49,7 +53,7 @@ public final class CodecNotes {
       uses.clear();
     }
     return uses.computeIfAbsent(
-        new UseKey(name, CodecNote.of(keys, values)), key -> new CodecUse(name, key.note));
+        new UseKey(name, CodecNote.of(keys, values)), key -> new CodecUse(name, key.note, values));
   }
 
   /** Returns whether codecs have already passed {@link #requireReadable} for a position. */
@@ -69,6 +73,7 @@ public final class CodecNotes {
     try {
       CodecNote stored = storedNote(use, entries);
       if (!use.note.contradicts(stored)) {
+        use.addVersions(stored.versions());
         if (position >= lastChange) {
           use.readableAfter = lastChange;
         }
@@ -82,7 +87,7 @@ public final class CodecNotes {
 
   /** Returns whether a name has entries but no note, so that any codecs may use it. */
   public static boolean isUnchecked(CodecUse use, NotedEntries entries) {
-    return storedNote(use, entries).equals(CodecNote.NONE) && entries.hasEntries(use.name());
+    return storedNote(use, entries).acceptsAnyCodecs() && entries.hasEntries(use.name());
   }
 
   private static CodecNote storedNote(CodecUse use, NotedEntries entries) {
@@ -139,18 +144,16 @@ public final class CodecNotes {
       Map<String, CodecNote> changed) {
     String name = writer.name();
     CodecNote stored = storedNote(writer, entries);
-    if (stored.equals(writer.note)) {
+    if (stored.includes(writer.note)) {
       assumeRecorded(writer, position);
-    } else if (stored.equals(CodecNote.NONE)
-        ? entries.hasEntries(name)
-        : entries.keepsValues(name)) {
+    } else if (stored.acceptsAnyCodecs() ? entries.hasEntries(name) : entries.keepsValues(name)) {
       writer.note.requireCompatible(name, stored);
-      CodecNote extended = stored.withNamesOf(writer.note);
+      CodecNote extended = changed.getOrDefault(name, stored).extendedBy(writer.note);
       if (!extended.equals(stored)) {
         changed.put(name, extended);
       }
     } else {
-      changed.putIfAbsent(name, writer.note);
+      changed.merge(name, writer.note, CodecNote::extendedBy);
       if (stored.equals(CodecNote.NONE)) {
         for (String other : sample(name, entries)) {
           if (!written.contains(other) && !entries.hasEntries(other)) {

@@ -9,6 +9,7 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageCodec;
@@ -17,9 +18,12 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CodecNotesTest implements NotedEntries {
   record Payment(String from, String to) {}
@@ -27,6 +31,10 @@ class CodecNotesTest implements NotedEntries {
   record Renamed(String payer, String payee) {}
 
   record Swapped(String payee, String payer) {}
+
+  record User(String name) {}
+
+  record UserWithPhone(String name, Optional<String> phone) {}
 
   private final CodecNotes notes = new CodecNotes();
   private final NavigableMap<byte[], byte[]> stored = new TreeMap<>(Arrays::compareUnsigned);
@@ -83,6 +91,40 @@ class CodecNotesTest implements NotedEntries {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read("a", recordKeys(Swapped.class), longs()))
         .withMessageContaining("the keys of 'a' were written with 'payee' as component 2, not 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAVersionThatLacksAStoredPartChecksWhatItReplaces(boolean hadEntriesWithoutANote) {
+    if (hadEntriesWithoutANote) {
+      namesWithEntries.add("a");
+    }
+    StorageCodec<UserWithPhone> newer = recordValues(UserWithPhone.class);
+    write("a", strings(), newer);
+    write("a", strings(), recordValues(User.class));
+
+    read("a", strings(), newer);
+    read("a", strings(), recordValues(User.class));
+
+    assertThat(notes.use("a", strings(), newer).mayErase()).isFalse();
+    CodecUse older = notes.use("a", strings(), recordValues(User.class));
+    older.requireReplaceable(null);
+    older.requireReplaceable(newer.encode(new UserWithPhone("Ann", Optional.empty())));
+    assertThatIllegalStateException()
+        .isThrownBy(() ->
+            older.requireReplaceable(newer.encode(new UserWithPhone("Ann", Optional.of("5")))))
+        .withMessageContainingAll("'a'", "phone", "@Removed", "@StoredAs", "delete");
+  }
+
+  @Test
+  void readerOfAnOldSnapshotLearnsTheVersionsToo() {
+    write("a", strings(), recordValues(UserWithPhone.class));
+    write("b", strings(), longs());
+    CodecUse older = notes.use("a", strings(), recordValues(User.class));
+
+    notes.requireReadable(older, position - 1, this);
+
+    assertThat(older.mayErase()).isTrue();
   }
 
   @Test

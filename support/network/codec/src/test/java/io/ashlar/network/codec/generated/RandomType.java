@@ -11,8 +11,13 @@ import java.util.stream.Stream;
  *
  * @param name the Java name of a scalar or of a declared type, and empty for containers
  * @param members fields, variants or constants; or the element, or the key and the value
+ * @param removed the names in its {@code @Removed}
  */
-record RandomType(Kind kind, String name, List<Member> members) {
+record RandomType(Kind kind, String name, List<Member> members, List<String> removed) {
+  RandomType(Kind kind, String name, List<Member> members) {
+    this(kind, name, members, List.of());
+  }
+
   enum Kind {
     SCALAR,
     ENUM,
@@ -144,11 +149,17 @@ record RandomType(Kind kind, String name, List<Member> members) {
     return members.stream()
         .filter(member -> member.type != null)
         .map(member -> kind == Kind.SEALED ? variant(member) : member.type.declarations(""))
-        .collect(Collectors.joining("", own.isEmpty() ? "" : own + "\n", ""));
+        .collect(Collectors.joining("", own.isEmpty() ? "" : annotation() + own + "\n", ""));
+  }
+
+  private String annotation() {
+    return removed.isEmpty() ? "" : "@Removed({\"" + String.join("\", \"", removed) + "\"}) ";
   }
 
   private String variant(Member member) {
-    RandomType declared = new RandomType(member.type.kind, member.javaName(), member.type.members);
+    RandomType declared =
+        new RandomType(
+            member.type.kind, member.javaName(), member.type.members, member.type.removed);
     return member.storedAs() + declared.declarations("implements " + name);
   }
 

@@ -379,7 +379,7 @@ class RandomTypesTest {
     return fields;
   }
 
-  private static Object emptyValueOf(RandomType type) {
+  static Object emptyValueOf(RandomType type) {
     return switch (type.name()) {
       case "boolean" -> false;
       case "char" -> '\0';
