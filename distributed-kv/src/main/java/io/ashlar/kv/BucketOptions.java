@@ -96,7 +96,9 @@ public final class BucketOptions {
 
   /**
    * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write
-   * acknowledged by fewer than a majority can be lost when a node loses its data or leaves.
+   * acknowledged by fewer than a majority can be lost when a node loses its data or leaves. While
+   * another release's type has parts that this one lacks, a write first reads its key, and so needs
+   * the read quorum too.
    *
    * @param writeQuorum from 1 to the number of replicas; at least a majority in a linearizable
    *     bucket

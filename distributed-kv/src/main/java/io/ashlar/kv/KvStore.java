@@ -84,8 +84,9 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * inspects its types.
    *
    * <p>The cluster stores a description of both types. The key type can never change. Components of
-   * the value type are matched by name, so you can remove or reorder them, and add components with
-   * a {@link io.ashlar.network.codec.Default}.
+   * the value type are matched by name, so you can reorder them, and add components with a {@link
+   * io.ashlar.network.codec.Default}. A write fails if it would erase data that only another
+   * release's type has, so list a removed component in {@link io.ashlar.network.codec.Removed}.
    *
    * <p>A bucket can be opened before this process has reached the cluster. Its calls then wait for
    * the cluster, and throw what this method would have thrown. Such an object is opened only by its

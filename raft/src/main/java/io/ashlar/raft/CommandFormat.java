@@ -42,7 +42,8 @@ final class CommandFormat<C> implements CommandSchema {
     byte[] writer = Fields.array(in);
     String part = Arrays.equals(writer, description) ? null : partUnknownTo(description, command);
     if (part != null) {
-      throw new CodecException("the command uses " + LossCheck.explain(part));
+      throw new CodecException(
+          "the command uses " + LossCheck.explain(part) + ", if it is a field");
     }
     return described.decode(writer, in);
   }
@@ -62,7 +63,7 @@ final class CommandFormat<C> implements CommandSchema {
     return checks
         .computeIfAbsent(
             new Versions(ByteBuffer.wrap(writer), ByteBuffer.wrap(reader)),
-            _ -> LossCheck.of(format, writer, reader))
+            _ -> LossCheck.ofReplicated(format, writer, reader))
         .lostPart(in);
   }
 }

@@ -74,9 +74,11 @@ final class ValueSnapshotter<S> implements Snapshotter {
     Decoder<S> decoder = format.decoderOf(writer);
     byte[] value = read(folder.resolve(VALUE_FILE));
     String part =
-        LossCheck.of(format, writer, description).lostPart(new ByteInput(value, 0, value.length));
+        LossCheck.ofReplicated(format, writer, description)
+            .lostPart(new ByteInput(value, 0, value.length));
     if (part != null) {
-      throw new CodecException("the snapshot uses " + LossCheck.explain(part));
+      throw new CodecException(
+          "the snapshot uses " + LossCheck.explain(part) + ", if it is a field");
     }
     ByteInput in = new ByteInput(value, 0, value.length).keepUnpairedSurrogates();
     if (Files.exists(folder.resolve(KINDS_FILE))) {

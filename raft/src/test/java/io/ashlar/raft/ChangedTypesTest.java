@@ -152,6 +152,16 @@ class ChangedTypesTest {
   }
 
   @Test
+  void leaderRejectsAVariantThatAMemberHasRemoved() {
+    deploy(follower, Release.LATEST);
+
+    assertRejected(new Newer.Close(), "Close", follower);
+
+    call(new Newer.Withdraw(10, 0));
+    assertBalances(90);
+  }
+
+  @Test
   void olderLeaderRejectsWhatItLacksItself() {
     NAMES.forEach(name -> deploy(name, Release.OLDER));
 

@@ -171,9 +171,14 @@ final class OverwriteGuard {
 
   private void requireReplaceable(int version, ByteInput value) {
     List<LossCheck> byVersion = checksOf(scanner.bound()).byVersion;
-    // A value of no known version is unreadable for every release.
-    String part =
-        version >= 0 && version < byVersion.size() ? byVersion.get(version).lostPart(value) : null;
+    if (!canLackParts || version < 0) {
+      return;
+    } else if (version >= byVersion.size()) {
+      throw new KvException(
+          "a write to %s had no effect, because the stored value has the version %d of its type, which this process does not know yet. Try again. To discard the value, delete its key first"
+              .formatted(binding.request.name(), version));
+    }
+    String part = byVersion.get(version).lostPart(value);
     if (part != null) {
       throw new KvException(
           "a write to %s had no effect, because it would erase %s. To discard the value, delete its key first"

@@ -57,6 +57,9 @@ public final class WriteBatch {
 
   private boolean mayDropViews;
 
+  /** The deletions in views whose puts must be checked, or null if there is none. */
+  private @Nullable DiscardedKeys discarded;
+
   /** Creates an empty batch. */
   public WriteBatch() {
     bytes = new byte[FIRST_CAPACITY];
@@ -127,9 +130,9 @@ public final class WriteBatch {
   }
 
   /** Returns a raw key, unless its stored value has data that the view's codecs would erase. */
-  private static <K, V> byte[] replaceableKey(TypedStore<K, V> view, KeySpace<K, V> space, K key) {
+  private <K, V> byte[] replaceableKey(TypedStore<K, V> view, KeySpace<K, V> space, K key) {
     byte[] rawKey = space.rawKey(key);
-    if (space.codecs.mayErase()) {
+    if (space.codecs.mayErase() && (discarded == null || !discarded.contains(rawKey))) {
       space.codecs.requireReplaceable(view.store.get(rawKey));
     }
     return rawKey;
@@ -206,7 +209,13 @@ public final class WriteBatch {
    *     batch is too long
    */
   public <K, V> WriteBatch delete(TypedStore<K, V> view, K key) {
-    return delete(spaceOf(view).rawKey(key));
+    KeySpace<K, V> space = spaceOf(view);
+    byte[] rawKey = space.rawKey(key);
+    delete(rawKey);
+    if (space.codecs.mayErase()) {
+      discarded().add(rawKey);
+    }
+    return this;
   }
 
   /**
@@ -239,13 +248,20 @@ public final class WriteBatch {
    *     batch is too long
    */
   public <K, V> WriteBatch deleteRange(TypedStore<K, V> view, @Nullable K from, @Nullable K to) {
-    KeySpace.Range range = spaceOf(view).range(from, to);
-    deleteRange(range.from(), range.to());
+    KeySpace<K, V> space = spaceOf(view);
+    deleteRange(space, space.range(from, to));
     if (from == null && to == null) {
       clearedViews = clearedViews.isEmpty() ? new HashSet<>() : clearedViews;
       clearedViews.add(view.name());
     }
     return this;
+  }
+
+  private void deleteRange(KeySpace<?, ?> space, KeySpace.Range range) {
+    deleteRange(range.from(), range.to());
+    if (space.codecs.mayErase()) {
+      discarded().add(range);
+    }
   }
 
   /**
@@ -261,8 +277,16 @@ public final class WriteBatch {
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public WriteBatch deletePrefix(TypedStore<?, ?> view, Object... leading) {
-    KeySpace.Range range = spaceOf(view).prefixRange(leading);
-    return deleteRange(range.from(), range.to());
+    KeySpace<?, ?> space = spaceOf(view);
+    deleteRange(space, space.prefixRange(leading));
+    return this;
+  }
+
+  private DiscardedKeys discarded() {
+    if (discarded == null) {
+      discarded = new DiscardedKeys();
+    }
+    return discarded;
   }
 
   private <K, V> KeySpace<K, V> spaceOf(TypedStore<K, V> view) {
@@ -319,6 +343,7 @@ public final class WriteBatch {
     writers = Set.of();
     clearedViews = Set.of();
     mayDropViews = false;
+    discarded = null;
   }
 
   Set<CodecUse> writers() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.network.codec.Default;
 import io.ashlar.network.codec.Removed;
+import io.ashlar.network.codec.StoredAs;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Transaction;
@@ -42,6 +43,23 @@ class RollbackContractTest {
 
   record WithoutItems(int visits) {}
 
+  private static final String TEN = "0123456789";
+  private static final String HUNDRED = TEN + TEN + TEN + TEN + TEN + TEN + TEN + TEN + TEN + TEN;
+  private static final String THOUSAND =
+      HUNDRED + HUNDRED + HUNDRED + HUNDRED + HUNDRED + HUNDRED + HUNDRED + HUNDRED + HUNDRED
+          + HUNDRED;
+  private static final String FIVE_THOUSAND = THOUSAND + THOUSAND + THOUSAND + THOUSAND + THOUSAND;
+  private static final String LONG_TEXT =
+      FIVE_THOUSAND + FIVE_THOUSAND + FIVE_THOUSAND + FIVE_THOUSAND;
+
+  record LongDefaults(
+      @Default(LONG_TEXT) String a, @Default(LONG_TEXT) String b, @Default(LONG_TEXT) String c) {}
+
+  record LongNames(
+      @StoredAs("a" + LONG_TEXT) int a,
+      @StoredAs("b" + LONG_TEXT) int b,
+      @StoredAs("c" + LONG_TEXT) int c) {}
+
   /** Each call opens the store, as a new release does. */
   enum Write {
     BTREE_PUT,
@@ -54,6 +72,8 @@ class RollbackContractTest {
     LSM_UPDATE,
     LSM_COMPARE_AND_SET,
     LSM_BATCH,
+    LSM_BATCH_DELETE_AND_PUT,
+    LSM_BATCH_DELETE_RANGE_AND_PUT,
     LSM_DELETE_AND_PUT;
 
     boolean isLsm() {
@@ -108,6 +128,24 @@ class RollbackContractTest {
     replace(write, new WithoutItems(3));
 
     assertThat(read(write, WithoutItems.class).visits).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BTREE_PUT", "LSM_PUT"})
+  void typeThatIsTooLargeForADescriptionStaysUsable(Write write) {
+    store(write, user(0, "555"));
+
+    replace(write, new LongNames(1, 2, 3));
+    assertThat(read(write, LongNames.class)).isEqualTo(new LongNames(1, 2, 3));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BTREE_PUT", "LSM_PUT"})
+  void typeWhoseDefaultsDoNotFitIntoItsDescriptionStaysUsable(Write write) {
+    replace(write, new LongDefaults("a", "b", "c"));
+    replace(write, new LongDefaults("d", "e", "f"));
+
+    assertThat(read(write, LongDefaults.class)).isEqualTo(new LongDefaults("d", "e", "f"));
   }
 
   @Test
@@ -171,7 +209,16 @@ class RollbackContractTest {
           case LSM_EXPIRING_PUT -> users.put(KEY, value, Duration.ofDays(1));
           case LSM_UPDATE -> users.update(KEY, _ -> value);
           case LSM_COMPARE_AND_SET -> users.compareAndSet(KEY, users.get(KEY), value);
-          case LSM_BATCH -> store.write(new WriteBatch().put(users, KEY, value));
+          case LSM_BATCH ->
+              store.write(
+                  new WriteBatch()
+                      .delete(users, "bob")
+                      .deleteRange(users, "a", KEY)
+                      .put(users, KEY, value));
+          case LSM_BATCH_DELETE_AND_PUT ->
+              store.write(new WriteBatch().delete(users, KEY).put(users, KEY, value));
+          case LSM_BATCH_DELETE_RANGE_AND_PUT ->
+              store.write(new WriteBatch().deleteRange(users, KEY, null).put(users, KEY, value));
           default -> {
             users.update(KEY, _ -> null);
             users.put(KEY, value);

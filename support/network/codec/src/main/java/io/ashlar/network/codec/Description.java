@@ -80,6 +80,7 @@ final class Description {
   static byte[] encodeWithDefaults(Shape root, Function<Shape, Format<Object>> formats) {
     List<Shape> shapes = new ArrayList<>();
     ByteOutput out = encodeTable(root, shapes);
+    byte[] table = withinLimit(out);
     for (Shape shape : shapes) {
       if (canChange(shape.outline().kind)) {
         out.writeVarint(shape.removedNames().size());
@@ -87,7 +88,7 @@ final class Description {
       }
       shape.encodeDefaults(formats).forEach(out::writeArray);
     }
-    return withinLimit(out);
+    return out.size() > MAX_BYTES ? table : out.toByteArray();
   }
 
   /** Returns whether a description has the same table as a shape's own, or is empty. */

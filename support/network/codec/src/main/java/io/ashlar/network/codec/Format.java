@@ -48,8 +48,9 @@ public interface Format<T> extends Decoder<T> {
    * {@link Removed}, which a {@link LossCheck} needs. Store it instead of the description if other
    * versions may overwrite or apply the values. {@link #decoderOf} accepts both.
    *
-   * @return up to 60,000 bytes; none if the values describe themselves
-   * @throws IllegalArgumentException if the type is too large for that
+   * @return up to 60,000 bytes; none if the values describe themselves. If the defaults do not fit,
+   *     they are left out, and nothing protects this version's values
+   * @throws IllegalArgumentException if even the description does not fit
    */
   default byte[] descriptionWithDefaults() {
     return description();

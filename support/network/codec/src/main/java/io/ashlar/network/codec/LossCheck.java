@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * constant, or a variant, at any depth. These parts do not count:
  *
  * <ul>
- *   <li>a part that the reader declares as {@link Removed}
+ *   <li>a part that the reader declares as {@link Removed}. With {@link #ofReplicated}, that holds
+ *       only for fields
  *   <li>a field without a default. No compatible release can have added it, so the reader is the
  *       later release, and has removed it
  *   <li>any part of a writer that has not {@linkplain Format#descriptionWithDefaults described its
@@ -33,8 +34,12 @@ public final class LossCheck {
   /** The check for a reader that loses nothing. */
   public static final LossCheck NONE = new LossCheck(null, CompactCursor::new);
 
-  /** The same part of a type in both versions. */
-  private record Versions(Description writer, Description reader) {
+  /**
+   * The same part of a type in both versions.
+   *
+   * @param isReplicated whether the reader must act on the value as the writer's version would
+   */
+  private record Versions(Description writer, Description reader, boolean isReplicated) {
     boolean areComparable() {
       return writer.kind == reader.kind
           && writer.kind != Kind.SCALAR
@@ -52,14 +57,19 @@ public final class LossCheck {
     }
 
     Versions part(int index) {
-      return new Versions(writer.parts.get(index), reader.parts.get(readerIndex(index)));
+      return new Versions(
+          writer.parts.get(index), reader.parts.get(readerIndex(index)), isReplicated);
     }
 
     /** Returns whether the reader lacks a part, and may not discard it. */
     boolean isProtected(int index) {
-      return readerIndex(index) < 0
-          && !reader.removed.contains(writer.names.get(index))
-          && (writer.kind != Kind.RECORD || writer.defaults.get(index) != null);
+      if (readerIndex(index) >= 0) {
+        return false;
+      }
+      boolean isRemoved = reader.removed.contains(writer.names.get(index));
+      return writer.kind == Kind.RECORD
+          ? !isRemoved && writer.defaults.get(index) != null
+          : !isRemoved || isReplicated;
     }
   }
 
@@ -84,12 +94,33 @@ public final class LossCheck {
    * @throws CodecException if a description is malformed
    */
   public static LossCheck of(Format<?> format, byte[] writer, byte[] reader) {
+    return of(format, writer, reader, /* isReplicated= */ false);
+  }
+
+  /**
+   * Returns the check for a value that several releases must apply alike. A reader can skip a
+   * removed field, but it cannot act on a constant or a variant that it has removed, so those count
+   * as lost.
+   *
+   * @param format as for {@link #of}
+   * @param writer the description of the version that has encoded the values
+   * @param reader that of the version that would apply them
+   * @return the check, which the caller should keep
+   * @throws CodecException if a description is malformed
+   */
+  public static LossCheck ofReplicated(Format<?> format, byte[] writer, byte[] reader) {
+    return of(format, writer, reader, /* isReplicated= */ true);
+  }
+
+  private static LossCheck of(
+      Format<?> format, byte[] writer, byte[] reader, boolean isReplicated) {
     boolean isJson = format instanceof JsonCodec.JsonFormat;
     if (!(isJson || format instanceof Shape) || writer.length == 0 || reader.length == 0) {
       return NONE;
     }
     Function<ByteInput, ValueCursor> cursors = isJson ? JsonCursor::new : CompactCursor::new;
-    Versions root = new Versions(Description.decode(writer), Description.decode(reader));
+    Versions root =
+        new Versions(Description.decode(writer), Description.decode(reader), isReplicated);
     return root.writer.hasDefaults && hasProtectedPart(root) ? new LossCheck(root, cursors) : NONE;
   }
 

@@ -10,6 +10,7 @@ import java.lang.annotation.Target;
  * Declares that fields, enum constants or variants were removed on purpose, like {@code reserved}
  * in Protocol Buffers. Without it, the type looks like that of an older release, which may not
  * overwrite or apply a value that uses them. A field that never had a default needs no declaration.
+ * A Raft member never applies a constant or a variant that it lacks, even a removed one.
  *
  * <pre>{@code
  * @Removed("fee")

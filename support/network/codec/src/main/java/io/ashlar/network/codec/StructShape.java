@@ -25,6 +25,13 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
 
   private SortedSet<String> removed = Collections.emptySortedSet();
   private MethodHandle[] getters = {};
+
+  /**
+   * False for a record of immutable scalars. Any other record must be noted as a shared object,
+   * because its constructor may copy a component, which would separate that component's owners.
+   */
+  private boolean mayBeMutable;
+
   private MethodHandle writer = MethodHandles.empty(FieldHandles.WRITER);
 
   /** The encoded length of a recent value. Races are benign: a wrong estimate only costs a copy. */
@@ -40,6 +47,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
     List<String> names = fields.stream().map(Part::name).toList();
     Part.requireDistinct(type, names);
     removed = Part.removedFrom(type, names);
+    mayBeMutable = !type.isRecord() || !fields.stream().allMatch(StructShape::isImmutable);
     try {
       List<MethodHandle> exact = prepare();
       writer = FieldHandles.writer(exact, fields);
@@ -52,6 +60,11 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
               : "";
       throw new IllegalArgumentException(type.getName() + " cannot be accessed" + hint, e);
     }
+  }
+
+  private static boolean isImmutable(Part field) {
+    return field.shape() instanceof EnumShape
+        || (field.shape() instanceof ScalarShape scalar && scalar.type() != byte[].class);
   }
 
   /** Makes the type accessible, and returns the getter of each field. */
@@ -68,7 +81,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
       return;
     }
     requireExactClass(value);
-    if (this instanceof ClassShape) { // A record cannot change, but its components note themselves.
+    if (mayBeMutable) {
       noteObject(value, out);
     }
     int expected = expectedLength;

@@ -49,6 +49,15 @@ class SharedObjectsTest {
 
   record WiderLists(List<Integer> first, List<Long> second) {}
 
+  record Account(List<Long> history, byte[] key) {
+    Account {
+      history = new ArrayList<>(history);
+      key = key.clone();
+    }
+  }
+
+  record Accounts(Map<Integer, Account> byId, Map<String, Account> byName) {}
+
   /** Long paddings move the bytes behind a length prefix, and with them the noted places. */
   @Seeds(20)
   void restoredGraphSharesExactlyTheSameObjects(long seed) {
@@ -99,6 +108,16 @@ class SharedObjectsTest {
     visits.addAll(node.mutableParts());
     node.children.forEach(child -> visit(child, visits));
     node.index.values().forEach(child -> visit(child, visits));
+  }
+
+  @Test
+  void recordThatCopiesItsComponentsStaysShared() {
+    Account account = new Account(List.of(), new byte[1]);
+
+    Accounts restored =
+        restore(new Accounts(Map.of(1, account), Map.of("ann", account)), Accounts.class);
+
+    assertThat(restored.byName.get("ann")).isSameAs(restored.byId.get(1));
   }
 
   @Test

@@ -26,7 +26,9 @@ public record CodecNote(Meaning keys, Meaning values, Set<String> versions) {
     return new CodecNote(
         Meaning.of(keys),
         Meaning.of(values),
-        values instanceof RecordValueCodec<?> record ? Set.of(record.version) : Set.of());
+        values instanceof RecordValueCodec<?> record && !record.version.isEmpty()
+            ? Set.of(record.version)
+            : Set.of());
   }
 
   /**

@@ -22,13 +22,21 @@ public final class RecordValueCodec<T> implements StorageCodec<T> {
   private final Class<T> type;
   private final Format<T> format;
 
-  /** The description of the type with its defaults, in Base64. */
+  /** The description of the type with its defaults, in Base64. Empty if it has none. */
   final String version;
 
   public RecordValueCodec(Class<T> type) {
     this.type = type;
     format = JsonCodec.ofDefaults().storageFormat(type);
-    version = Base64.getEncoder().encodeToString(format.descriptionWithDefaults());
+    version = versionOf(format);
+  }
+
+  private static String versionOf(Format<?> format) {
+    try {
+      return Base64.getEncoder().encodeToString(format.descriptionWithDefaults());
+    } catch (IllegalArgumentException tooLarge) {
+      return ""; // The values describe themselves, so the type is still usable, without a check.
+    }
   }
 
   /**
