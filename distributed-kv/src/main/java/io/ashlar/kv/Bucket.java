@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import io.ashlar.kv.bucket.PageIterator;
 import io.ashlar.storage.log.Entries;
 import java.time.Duration;
 import java.time.Instant;
@@ -238,11 +239,11 @@ public interface Bucket<K, V> {
   Page<K, V> scan(String cursor);
 
   /**
-   * {@return all entries, in no meaningful order} They are read {@linkplain #scan page by page} as
+   * {@return all entries, in no meaningful order} They are read in pages of up to a few thousand as
    * the iteration proceeds, so a scan may or may not see concurrent writes.
    */
   default Entries<K, V> entries() {
-    return Page.all(this::scan);
+    return () -> new PageIterator<>(this::scan);
   }
 
   /**

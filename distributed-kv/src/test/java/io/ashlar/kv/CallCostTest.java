@@ -103,6 +103,18 @@ class CallCostTest {
     assertThat(bytes).as("from two replicas").isLessThan(6L * keys * (valueBytes + 20) + 50_000);
   }
 
+  @Test
+  void scanKeepsItsSmallPagesWhereasEntriesReadsAhead() {
+    Bucket<Integer, byte[]> bucket = filled("paged", 3_000, 10);
+
+    long scanned =
+        growthOf(BYTES, () -> assertThat(bucket.scan("").entries()).hasSizeBetween(256, 600));
+    long iterated =
+        growthOf(BYTES, () -> assertThat(bucket.entries().iterator().next()).isNotNull());
+
+    assertThat(iterated).isGreaterThan(3 * scanned);
+  }
+
   /** The tombstones of the cleared keys have over 250 KB on each replica. */
   @Test
   void scanAfterClearTransfersNoTombstones() {

@@ -143,7 +143,9 @@ public final class Backup {
     BucketDefinition written = null;
     long values = 0;
     for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-      Scanner.Cells page = scanner.next(cursor.get(), MAJORITY, key -> textOf(key, bucket.key()));
+      Scanner.Cells page =
+          scanner.next(
+              cursor.get(), MAJORITY, Scanner.PAGE_ENTRIES, key -> textOf(key, bucket.key()));
       BucketDefinition current = scanner.bound().bucket();
       if (!current.equals(written)) { // also if a release has added a version of the type meanwhile
         writeRecord(out, Kind.BUCKET, current::write);

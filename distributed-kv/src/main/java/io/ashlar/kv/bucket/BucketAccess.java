@@ -25,6 +25,7 @@ import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.storage.log.Entries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -192,7 +193,18 @@ public final class BucketAccess<K, V> {
 
   /** Returns a page, with each live cell converted. */
   <T> Page<K, T> scan(String cursor, int quorum, BiFunction<byte[], Cell, T> converter) {
-    Scanner.Cells cells = scanner.next(cursor, quorum, key -> textOf(decodeKey(key)));
+    return page(cursor, quorum, Scanner.PAGE_ENTRIES, converter);
+  }
+
+  /** Returns all entries, which are read in larger pages than those of a scan. */
+  <T> Entries<K, T> entries(int quorum, BiFunction<byte[], Cell, T> converter) {
+    return () ->
+        new PageIterator<>(cursor -> page(cursor, quorum, Scanner.BULK_ENTRIES, converter));
+  }
+
+  private <T> Page<K, T> page(
+      String cursor, int quorum, int minEntries, BiFunction<byte[], Cell, T> converter) {
+    Scanner.Cells cells = scanner.next(cursor, quorum, minEntries, key -> textOf(decodeKey(key)));
     List<Map.Entry<K, T>> entries = new ArrayList<>(cells.cells().size());
     for (Map.Entry<byte[], Cell> stored : cells.cells()) {
       byte[] key = stored.getKey();
@@ -211,7 +223,8 @@ public final class BucketAccess<K, V> {
   void clear(int quorum, BiFunction<byte[], Cell, Operation<@Nullable Void>> deletion) {
     try (CompoundCall call = runtime.beginCompound()) {
       for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-        Scanner.Cells page = scanner.next(call, cursor.get(), quorum, ScanOptions.KEYS);
+        Scanner.Cells page =
+            scanner.next(call, cursor.get(), quorum, Scanner.BULK_ENTRIES, ScanOptions.KEYS);
         // A deletion that has seen no sibling replaces an unreadable cell.
         for (byte[] key : page.unreadable()) {
           page.cells().add(Map.entry(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));

@@ -13,6 +13,7 @@ import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.coordinator.UnreadableCellException;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.version.Cell;
+import io.ashlar.storage.log.Entries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -199,6 +200,11 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   @Override
   public Page<K, V> scan(String cursor) {
     return access.scan(cursor, readQuorum, (key, cell) -> access.decodeValue(cell.payload()));
+  }
+
+  @Override
+  public Entries<K, V> entries() {
+    return access.entries(readQuorum, (_, cell) -> access.decodeValue(cell.payload()));
   }
 
   @Override

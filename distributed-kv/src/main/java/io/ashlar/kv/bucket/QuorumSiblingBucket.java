@@ -15,6 +15,7 @@ import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
+import io.ashlar.storage.log.Entries;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -166,6 +167,11 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public Page<K, Versions<V>> scan(String cursor) {
     return access.scan(cursor, readQuorum, (key, cell) -> versions(KeyLayout.encoded(key), cell));
+  }
+
+  @Override
+  public Entries<K, Versions<V>> entries() {
+    return access.entries(readQuorum, (key, cell) -> versions(KeyLayout.encoded(key), cell));
   }
 
   @Override

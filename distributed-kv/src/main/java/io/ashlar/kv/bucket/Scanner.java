@@ -35,7 +35,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scanner {
   /** Small partitions are combined until a page has this many entries. */
-  private static final int MIN_ENTRIES = 256;
+  static final int PAGE_ENTRIES = 256;
+
+  /** The same for a caller that reads all pages, and so gains from fewer round trips. */
+  static final int BULK_ENTRIES = 4_096;
+
+  /** How many partitions are requested at a time. */
+  private static final int MAX_LOOKAHEAD = 256;
 
   /** How many partitions {@link #size} reads at a time, if it cannot merely count them. */
   private static final int MAX_COUNTING_SCANS = 8;
@@ -71,13 +77,14 @@ final class Scanner {
    * Returns the page at a cursor. A cursor is empty at the start. Later it is a partition number,
    * optionally followed by a dot and the last key read, in Base64.
    *
+   * @param minEntries the page ends at this many entries, or earlier if they are large
    * @param names converts a stored key to a text for an error message
    * @throws KvException if the page would lack a key, because its cell cannot be decoded
    */
-  Cells next(String cursor, int quorum, Function<byte[], String> names) {
+  Cells next(String cursor, int quorum, int minEntries, Function<byte[], String> names) {
     Cells page;
     try (CompoundCall call = runtime.beginCompound()) {
-      page = next(call, cursor, quorum, ScanOptions.ENTRIES);
+      page = next(call, cursor, quorum, minEntries, ScanOptions.ENTRIES);
     }
     if (!page.unreadable.isEmpty()) {
       throw new KvException(
@@ -88,7 +95,7 @@ final class Scanner {
   }
 
   /** Returns the page at a cursor, including its unreadable keys, as a part of a larger call. */
-  Cells next(CompoundCall call, String cursor, int quorum, ScanOptions options) {
+  Cells next(CompoundCall call, String cursor, int quorum, int minEntries, ScanOptions options) {
     if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "the cursor has "
@@ -105,13 +112,14 @@ final class Scanner {
       throw new IllegalArgumentException(
           "cursor=" + cursor + ", must be empty or come from Page.next()", e);
     }
-    return new PageReader(call, quorum, options, partition, after).read();
+    return new PageReader(call, quorum, minEntries, options, partition, after).read();
   }
 
   /** Collects the partitions of one page. */
   private final class PageReader {
     private final CompoundCall call;
     private final int quorum;
+    private final int minEntries;
     private final ScanOptions options;
     private final int firstPartition;
     private final List<Map.Entry<byte[], Cell>> cells = new ArrayList<>();
@@ -128,11 +136,13 @@ final class Scanner {
     PageReader(
         CompoundCall call,
         int quorum,
+        int minEntries,
         ScanOptions options,
         int partition,
         byte @Nullable [] after) {
       this.call = call;
       this.quorum = quorum;
+      this.minEntries = minEntries;
       this.options = options;
       this.firstPartition = partition;
       this.partition = partition;
@@ -140,7 +150,7 @@ final class Scanner {
     }
 
     Cells read() {
-      while (count() < MIN_ENTRIES && cellBytes < Entries.PAGE_BYTES) {
+      while (count() < minEntries && cellBytes < Entries.PAGE_BYTES) {
         ScanOperation.Result part = settle(call, nextPart(), quorum);
         cells.addAll(part.cells());
         unreadable.addAll(part.unreadable());
@@ -177,9 +187,9 @@ final class Scanner {
     /** Requests the partitions that should fill the page. They share the memory of two pages. */
     private void lookAhead() {
       int done = partition - firstPartition;
-      long byEntries = (long) done * (MIN_ENTRIES - count()) / (count() + 1) + 1;
+      long byEntries = (long) done * (minEntries - count()) / (count() + 1) + 1;
       long byBytes = (long) done * Entries.PAGE_BYTES / (responseBytes + 1);
-      int left = Math.min(MIN_ENTRIES, bound().topology().partitions() - partition);
+      int left = Math.min(MAX_LOOKAHEAD, bound().topology().partitions() - partition);
       int wanted = (int) Math.min(left, Math.min(byEntries, byBytes));
       if (wanted < 2) {
         return;

@@ -4,6 +4,7 @@ import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.link.Links;
 import io.ashlar.kv.memory.MemoryBudget;
+import io.ashlar.kv.node.Outputs.Output;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Outbox;
@@ -22,12 +23,12 @@ import io.ashlar.network.bytes.CodecException;
 import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
@@ -50,9 +51,14 @@ import org.slf4j.LoggerFactory;
  * The replica of the buckets on disk, in a thread of its own, so that neither reads nor syncs delay
  * the event loop.
  *
- * <p>The thread handles all batches that have arrived, commits their changes together, and only
- * then releases its messages. So no response depends on anything that is not written, and a slow
- * disk makes the commits larger instead of more frequent.
+ * <p>The thread handles all batches that have arrived, and writes their changes as one commit. If
+ * the commit needs an fsync, a second thread forces it. Only then are its messages released, so no
+ * response depends on anything that a crash could undo.
+ *
+ * <p>One force runs at a time. Meanwhile the first thread collects the next commit, so a slow disk
+ * makes the commits larger instead of more frequent. It also responds at once to the reads that
+ * depend on {@linkplain Shard#isCommitted neither of the two commits}. Once it has collected a full
+ * commit, it stops until the force ends, and the queue of events pushes back.
  */
 final class DiskLane implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLane.class);
@@ -69,9 +75,6 @@ final class DiskLane implements Outbox {
 
   /** The disk counts as stalled once a tick has been queued for this many heartbeat intervals. */
   private static final int STALL_TICKS = 2;
-
-  /** A batch that waits for the commit. */
-  record Output(String peer, Lane lane, ByteOutput batch) {}
 
   /** The state after a commit. */
   record State(Progress progress, long tombstones, boolean isEmpty, @Nullable String failure) {}
@@ -90,22 +93,31 @@ final class DiskLane implements Outbox {
   private final Consumer<List<Output>> onCommit;
   private final ExecutorService ownThread;
   private final Executor thread;
+  private final ExecutorService ownForceThread;
+  private final Executor forceThread;
   private final Executor compactions;
   private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isAwake = new AtomicBoolean();
   private final AtomicBoolean isTickDue = new AtomicBoolean();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean isCompactingGarbage = new AtomicBoolean();
+
+  /** Written by the thread that ends a commit. Commits never overlap. */
   private volatile State state;
+
   private volatile boolean isFull;
 
   /** Confined to the event loop. */
   private long missedTicks;
 
   // The following are confined to the thread.
-  private List<Output> outputs = new ArrayList<>();
-  private long outputBytes;
-  private long tombstones;
+  private final Outputs held = new Outputs();
+  private final Outputs early = new Outputs();
+
+  /** The last force. If it has failed, so has the engine, and no further one begins. */
+  private CompletableFuture<?> force = CompletableFuture.completedFuture(null);
+
+  private boolean hasTicked;
   private @Nullable String writeFailure;
   private boolean isSweeping;
   private boolean isClosed;
@@ -113,8 +125,8 @@ final class DiskLane implements Outbox {
   /**
    * Opens the directory.
    *
-   * @param onCommit is called in the lane's thread with the messages to send, and after changes of
-   *     the state
+   * @param onCommit is called in one of the lane's threads with the messages to send, and after
+   *     changes of the state
    */
   DiskLane(
       KvSettings settings,
@@ -175,6 +187,8 @@ final class DiskLane implements Outbox {
     ownThread = Executors.newSingleThreadExecutor(Threads.daemonFactory(name + "-kv-disk"));
     Function<String, Executor> simulatedThreads = settings.machine().threads();
     thread = simulatedThreads == null ? ownThread : simulatedThreads.apply("kv-disk");
+    ownForceThread = Executors.newSingleThreadExecutor(Threads.daemonFactory(name + "-kv-force"));
+    forceThread = simulatedThreads == null ? ownForceThread : simulatedThreads.apply("kv-force");
   }
 
   /** Starting as an empty node would hide the data of the earlier format, and then delete it. */
@@ -230,11 +244,10 @@ final class DiskLane implements Outbox {
   void tick() {
     if (isTickDue.compareAndSet(false, true)) {
       submit(() -> {
-        isTickDue.set(false);
+        hasTicked = true;
         checkSpace();
         replica.tick();
         isSweeping = true;
-        tombstones = replica.tombstones();
       });
       missedTicks = 0;
     } else {
@@ -255,7 +268,9 @@ final class DiskLane implements Outbox {
     return isFull;
   }
 
-  /** Returns whether the lane's thread has been stuck for a while. Called in the event loop. */
+  /**
+   * Returns whether one of the lane's threads has been stuck for a while. Called in the event loop.
+   */
   boolean isStalled() {
     return missedTicks >= STALL_TICKS;
   }
@@ -281,12 +296,44 @@ final class DiskLane implements Outbox {
       events.clear();
       return;
     }
-    int commitLimit = store.uncommittedBytes() + MAX_COMMIT_BYTES;
-    for (Runnable event;
-        store.uncommittedBytes() < commitLimit
-            && outputBytes < MAX_COMMIT_BYTES
-            && (event = events.poll()) != null; ) {
+    boolean isForcing = !force.isDone();
+    if (!isForcing && !force.isCompletedExceptionally()) {
+      store.onForced();
+    }
+    // A commit that has failed is still there, and must not keep requests from being rejected.
+    int commitLimit = (isForcing ? 0 : store.uncommittedBytes()) + MAX_COMMIT_BYTES;
+    for (Runnable event; hasRoom(commitLimit) && (event = events.poll()) != null; ) {
       runLoggingFailure(event);
+    }
+    List<Output> responses = early.take();
+    if (!responses.isEmpty()) {
+      release(responses);
+    }
+    if (replica.isTicking()) {
+      runLoggingFailure(replica::continueTick);
+    }
+    if (!isForcing) {
+      sweepAndCommit();
+    }
+    boolean canContinue =
+        isForcing ? hasRoom(commitLimit) && !events.isEmpty() : isSweeping || !events.isEmpty();
+    if (canContinue || replica.isTicking()) {
+      wake();
+    }
+  }
+
+  private boolean hasRoom(int commitLimit) {
+    return store.uncommittedBytes() < commitLimit && outputBytes() < MAX_COMMIT_BYTES;
+  }
+
+  private long outputBytes() {
+    return held.bytes() + early.bytes();
+  }
+
+  private void sweepAndCommit() {
+    if (hasTicked) { // A tick ends only between two forces, so one that hangs counts as a stall.
+      hasTicked = false;
+      isTickDue.set(false);
     }
     if (isSweeping) {
       isSweeping = false;
@@ -295,9 +342,6 @@ final class DiskLane implements Outbox {
       runLoggingFailure(() -> isSweeping = replica.sweep(leaves));
     }
     commit();
-    if (isSweeping || !events.isEmpty()) {
-      wake();
-    }
   }
 
   private void runLoggingFailure(Runnable event) {
@@ -309,39 +353,76 @@ final class DiskLane implements Outbox {
   }
 
   private void commit() {
-    List<Output> released = outputs;
-    outputs = new ArrayList<>();
+    List<Output> outputs = held.take();
+    boolean needsForce;
     try {
-      store.commit();
-      Runnable compaction = store.takeCompaction();
-      if (compaction != null) {
-        compactions.execute(() -> compact(compaction));
-      }
-      if (isFull) {
-        compactGarbage();
-      }
+      needsForce = write();
       writeFailure = null;
     } catch (RuntimeException e) {
-      if (writeFailure == null) {
-        LOG.error("{} cannot write to its disk, and rejects requests", name, e);
-        released = List.of(); // Later turns produce only rejections.
-      }
-      writeFailure =
-          "cannot write to its disk: free space, and restart it if it does not recover ("
-              + e.getMessage()
-              + ")";
+      onFailure(e, outputs);
+      return;
     }
-    replica.setWritable(writeFailure == null);
+    replica.setWritable(true);
+    State next =
+        new State(replica.progress(), replica.tombstones(), isEmpty(), replica.readFailure());
+    if (needsForce) {
+      force =
+          CompletableFuture.runAsync(
+              () -> {
+                store.force();
+                publish(next, outputs);
+              },
+              forceThread);
+      CompletableFuture<?> _ = force.whenComplete((_, _) -> wake());
+    } else {
+      publish(next, outputs);
+    }
+  }
+
+  /** Writes the changes, and returns whether they need a force. */
+  private boolean write() {
+    if (force.isCompletedExceptionally()) {
+      Throwable failure = force.exceptionNow();
+      throw new StorageException(String.valueOf(failure.getMessage()), failure);
+    }
+    store.write();
+    Runnable compaction = store.takeCompaction();
+    if (compaction != null) {
+      compactions.execute(() -> compact(compaction));
+    }
+    if (isFull) {
+      compactGarbage();
+    }
+    return store.beginForce();
+  }
+
+  private void onFailure(RuntimeException failure, List<Output> outputs) {
+    boolean isFirst = writeFailure == null;
+    if (isFirst) {
+      LOG.error("{} cannot write to its disk, and rejects requests", name, failure);
+    }
+    writeFailure =
+        "cannot write to its disk: free space, and restart it if it does not recover ("
+            + failure.getMessage()
+            + ")";
+    replica.setWritable(false);
     State last = state;
-    state =
-        writeFailure == null
-            ? new State(replica.progress(), tombstones, isEmpty(), replica.readFailure())
-            : new State(last.progress, tombstones, last.isEmpty, writeFailure);
-    outputBytes = 0;
-    if (!released.isEmpty() || !state.progress.hasSameEffect(last.progress)) {
-      released.forEach(output -> budget.addQueued(output.batch.size()));
-      onCommit.accept(released);
+    publish(
+        new State(last.progress, replica.tombstones(), last.isEmpty, writeFailure),
+        isFirst ? List.of() : outputs); // Later turns produce only rejections.
+  }
+
+  private void publish(State next, List<Output> outputs) {
+    State last = state;
+    state = next;
+    if (!outputs.isEmpty() || !next.progress.hasSameEffect(last.progress)) {
+      release(outputs);
     }
+  }
+
+  private void release(List<Output> outputs) {
+    outputs.forEach(output -> budget.addQueued(output.batch().size()));
+    onCommit.accept(outputs);
   }
 
   /** Frees the space of deleted values now, which the engine would do only after more writes. */
@@ -369,21 +450,17 @@ final class DiskLane implements Outbox {
 
   @Override
   public ByteOutput to(String peer, Lane lane, int size) {
-    outputBytes += size;
-    Output last = outputs.isEmpty() ? null : outputs.get(outputs.size() - 1);
-    if (last == null
-        || last.lane != lane
-        || !last.peer.equals(peer)
-        || last.batch.size() + size > BATCH_BYTES) {
-      last = new Output(peer, lane, new ByteOutput(size + 256));
-      outputs.add(last);
-    }
-    return last.batch;
+    return held.to(peer, lane, size);
+  }
+
+  @Override
+  public ByteOutput beforeCommit(String peer, int size) {
+    return early.to(peer, Lane.COORDINATOR, size);
   }
 
   @Override
   public boolean isCongested(String peer) {
-    return outputBytes > MAX_COMMIT_BYTES || links.isCongested(peer) || budget.hasLongQueues();
+    return outputBytes() > MAX_COMMIT_BYTES || links.isCongested(peer) || budget.hasLongQueues();
   }
 
   /** Syncs and closes the directory. Waits uninterruptibly, for at most {@link #CLOSE_SECONDS}. */
@@ -399,6 +476,7 @@ final class DiskLane implements Outbox {
 
   private boolean end() {
     isClosed = true;
+    ownForceThread.close();
     try (lsm) {
       store.end();
       return true;

@@ -254,8 +254,8 @@ public final class Server implements Controller.Environment {
     }
   }
 
-  private void send(List<DiskLane.Output> outputs) {
-    for (DiskLane.Output output : outputs) {
+  private void send(List<Outputs.Output> outputs) {
+    for (Outputs.Output output : outputs) {
       ByteOutput batch = output.batch();
       links
           .to(output.peer(), output.lane(), batch.size())
@@ -313,7 +313,10 @@ public final class Server implements Controller.Environment {
   private void sweep() {
     isSweeping = memory.sweep(Shard.MAX_SWEPT_LEAVES);
     if (isSweeping) {
-      loop.executeLater(this::sweep);
+      loop.executeLater(() -> {
+        memory.continueTick();
+        sweep();
+      });
     }
   }
 

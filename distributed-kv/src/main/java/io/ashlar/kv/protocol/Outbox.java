@@ -16,6 +16,14 @@ public interface Outbox {
    */
   ByteOutput to(String peer, Lane lane, int size);
 
+  /**
+   * Returns the batch for a response to a coordinator that depends on no uncommitted change. It can
+   * overtake the batches of {@link #to}.
+   */
+  default ByteOutput beforeCommit(String peer, int size) {
+    return to(peer, Lane.COORDINATOR, size);
+  }
+
   /** Returns whether so much waits for a peer that large messages should be held back. */
   boolean isCongested(String peer);
 }

@@ -6,7 +6,6 @@ import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.protocol.Outbox;
-import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.network.bytes.ByteInput;
 import java.util.ArrayDeque;
@@ -15,9 +14,11 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -58,8 +59,10 @@ final class AntiEntropy {
     long sentNanos();
   }
 
-  private record Comparison(
-      String peer, long sentNanos, int member, int bucket, List<ShardSummary> own)
+  /** The shards of a bucket that this node shares with a member. */
+  private record Subject(int member, int bucket) {}
+
+  private record Comparison(String peer, long sentNanos, Subject subject, SharedSummaries own)
       implements Exchange {}
 
   private record Transfer(String peer, long sentNanos, ShardPull pull) implements Exchange {}
@@ -68,6 +71,13 @@ final class AntiEntropy {
   private final Outbox outbox;
   private final CatchUp catchUp;
   private final Map<Long, Exchange> exchanges = new LinkedHashMap<>();
+
+  /** The comparisons of the current round that have not been sent yet. */
+  private final SequencedSet<Subject> toCompare = new LinkedHashSet<>();
+
+  /** The subjects of the comparisons among the exchanges. */
+  private final Set<Subject> awaited = new HashSet<>();
+
   private final Deque<HeldShard> queue = new ArrayDeque<>();
 
   /** The next steps of pulls that wait for the byte rate. */
@@ -105,10 +115,12 @@ final class AntiEntropy {
   void adopt(boolean mustRestart) {
     if (mustRestart) {
       exchanges.clear();
+      awaited.clear();
+      toCompare.clear();
       queue.clear();
       throttled.clear();
       activePulls = 0;
-      local.topology.members().forEach(this::compareWith);
+      local.topology.members().forEach(member -> subjectsOf(member).forEach(this::compare));
     }
   }
 
@@ -116,7 +128,7 @@ final class AntiEntropy {
     abandon(exchange -> exchange.peer().equals(peer));
     Member member = local.topology.member(peer);
     if (member != null) {
-      compareWith(member);
+      subjectsOf(member).forEach(this::compare);
     }
   }
 
@@ -124,8 +136,9 @@ final class AntiEntropy {
     long now = local.nanos();
     abandon(exchange -> now - exchange.sentNanos() > RESPONSE_TIMEOUT_NANOS);
     if (++ticks % TICKS_PER_ROUND == 0 || (catchUp.isBehind() && activePulls == 0)) {
-      local.topology.members().forEach(this::compareWith);
+      local.topology.members().forEach(member -> toCompare.addAll(subjectsOf(member)));
     }
+    continueRound();
     allowanceBytes = Math.min(allowanceBytes, 0) + bytesPerTick();
     while (allowanceBytes > 0 && !throttled.isEmpty()) {
       throttled.remove().run();
@@ -138,47 +151,57 @@ final class AntiEntropy {
       Exchange exchange = open.next();
       if (isLost.test(exchange)) {
         open.remove();
-        if (exchange instanceof Transfer transfer) {
-          end(transfer.pull.held);
+        switch (exchange) {
+          case Transfer transfer -> end(transfer.pull.held);
+          case Comparison comparison -> awaited.remove(comparison.subject);
         }
       }
     }
   }
 
   /**
-   * Compares all shards shared with a member. A member that is still catching up is skipped unless
+   * Returns what to compare with a member. A member that is still catching up is skipped unless
    * this node is behind too, because it is unlikely to have anything new.
    */
-  private void compareWith(Member member) {
+  private List<Subject> subjectsOf(Member member) {
     if (local.registered == null
         || member.id() == local.self
         || !(member.isServing() || catchUp.isBehind())) {
-      return;
+      return List.of();
     }
-    Set<Integer> awaited = new HashSet<>();
-    for (Exchange exchange : exchanges.values()) {
-      if (exchange instanceof Comparison comparison && comparison.member == member.id()) {
-        awaited.add(comparison.bucket);
-      }
-    }
-    for (BucketDefinition bucket : local.topology.buckets()) {
-      if (Lane.of(bucket.storage()) == local.lane && !awaited.contains(bucket.id())) {
-        compare(member, bucket.id());
-      }
+    return local.topology.buckets().stream()
+        .filter(bucket -> Lane.of(bucket.storage()) == local.lane)
+        .map(bucket -> new Subject(member.id(), bucket.id()))
+        .toList();
+  }
+
+  boolean isInRound() {
+    return !toCompare.isEmpty();
+  }
+
+  /** Sends the next slice of the round's comparisons. */
+  void continueRound() {
+    for (int shards = 0; shards < Replica.SHARDS_PER_TURN && isInRound(); ) {
+      shards += compare(toCompare.removeFirst());
     }
   }
 
-  private void compare(Member member, int bucket) {
-    List<HeldShard> shared = local.shared(bucket, local.self, member.id());
-    if (!shared.isEmpty()) {
-      List<ShardSummary> own = shared.stream().map(HeldShard::summary).toList();
+  /** Sends a comparison, and returns about how many shards it has visited or will visit. */
+  private int compare(Subject subject) {
+    if (awaited.contains(subject)) {
+      return 1;
+    }
+    SharedSummaries own = local.shared(subject.bucket, local.self, subject.member);
+    if (!own.summaries.isEmpty()) {
+      awaited.add(subject);
       send(
-          new Comparison(member.name(), local.nanos(), member.id(), bucket, own),
+          new Comparison(local.topology.nameOf(subject.member), local.nanos(), subject, own),
           new ShardPull.Step(
               MessageType.COMPARE,
-              shared.get(0).shard.prefix,
-              Fields.encode(out -> out.writeLong(ShardSummary.fingerprint(own)))));
+              KeyLayout.prefix(subject.bucket, own.summaries.getFirst().partition()),
+              Fields.encode(out -> out.writeLong(own.fingerprint))));
     }
+    return own.agreement != null ? 1 : 1 + own.summaries.size();
   }
 
   private void send(Exchange exchange, ShardPull.Step step) {
@@ -209,21 +232,33 @@ final class AntiEntropy {
       onCompared((Comparison) exchange, response.incarnation(), body);
     }
     // After an exception the exchange stays, and is abandoned like one without a response.
-    exchanges.remove(response.call);
+    if (exchanges.remove(response.call) instanceof Comparison comparison) {
+      awaited.remove(comparison.subject);
+    }
     startPulls();
   }
 
   private void onCompared(Comparison comparison, long incarnation, ByteInput body) {
     long epoch = body.readVarint();
-    catchUp.heardFrom(comparison.member);
+    Subject subject = comparison.subject;
+    catchUp.heardFrom(subject.member);
     boolean isComplete = Fields.readBoolean(body);
     List<ShardSummary> different = Fields.readList(body, () -> ShardSummary.read(body));
-    for (ShardSummary summary : different.isEmpty() ? comparison.own : different) {
-      HeldShard held = local.find(comparison.bucket, summary.partition());
-      HeldShard.Source source = held == null ? null : held.source(comparison.member);
+    var agreement = new SharedSummaries.Agreement(incarnation, epoch, isComplete);
+    if (different.isEmpty() && agreement.equals(comparison.own.agreement)) {
+      return;
+    }
+    comparison.own.agreement = different.isEmpty() ? agreement : null;
+    for (ShardSummary summary : different.isEmpty() ? comparison.own.summaries : different) {
+      HeldShard held = local.find(subject.bucket, summary.partition());
+      HeldShard.Source source = held == null ? null : held.source(subject.member);
       if (held != null && source != null) {
         HeldShard.Report report = new HeldShard.Report(summary, incarnation, epoch, isComplete);
-        source.last = epoch == local.topology.epoch() ? report : null;
+        HeldShard.Report last = epoch == local.topology.epoch() ? report : null;
+        if (!Objects.equals(source.last, last)) {
+          source.last = last;
+          held.requestReview();
+        }
         held.shard.observeCounter(summary.high());
         held.shard.sealUpTo(summary.sealed());
         held.knowsSeal |= isComplete;
@@ -317,6 +352,7 @@ final class AntiEntropy {
   private void end(HeldShard held) {
     activePulls--;
     held.isScheduled = false;
+    held.markChanged(); // The pull may have changed the state of its source.
     if (held.sources.stream().anyMatch(source -> source.due != null)) {
       schedule(held);
     }
@@ -325,10 +361,15 @@ final class AntiEntropy {
   private void onPulled(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
     ShardSummary summary = report.summary();
     held.shard.raisePurgeFloor(summary.purged());
-    source.isDiverged = false;
-    if (report.epoch() == local.topology.epoch()) {
-      source.pulledSealed = Math.max(source.pulledSealed, summary.sealed());
+    boolean isSealNewer =
+        report.epoch() == local.topology.epoch() && summary.sealed() > source.pulledSealed;
+    if (isSealNewer) {
+      source.pulledSealed = summary.sealed();
     }
+    if (isSealNewer || source.isDiverged || source.isOverBudget) {
+      held.markChanged();
+    }
+    source.isDiverged = false;
     markCopied(held, source, report);
   }
 
@@ -347,7 +388,7 @@ final class AntiEntropy {
           pull.held.bucket.name(),
           HexFormat.of().formatHex(KeyLayout.encoded(Objects.requireNonNull(pull.divergedKey()))));
     }
-    catchUp.countDivergedShards();
+    local.count(pull.held);
     // One bad key must not keep a node from serving.
     markCopied(pull.held, pull.source, pull.report);
   }

@@ -48,9 +48,6 @@ final class CatchUp {
   private final Map<Integer, Long> heardNanos = new HashMap<>();
 
   private long beginNanos;
-  private long bytes;
-  private int divergedShards;
-  private int shardsOverBudget;
   private boolean hasWarned;
 
   CatchUp(LocalShards local) {
@@ -100,18 +97,10 @@ final class CatchUp {
     heardNanos.put(member, local.nanos());
   }
 
-  /** Checks all shards, because time has passed. */
+  /** Checks the shards that are behind, because time has passed. */
   void review() {
     List.copyOf(toCatchUp).forEach(this::review);
     List.copyOf(toCopy).forEach(this::review);
-    bytes = local.all.stream().mapToLong(held -> held.shard.bytes()).sum();
-    shardsOverBudget =
-        (int) local.all.stream().filter(held -> held.isOverBudget() && !held.isDiverged()).count();
-    countDivergedShards();
-  }
-
-  void countDivergedShards() {
-    divergedShards = (int) local.all.stream().filter(HeldShard::isDiverged).count();
   }
 
   void review(HeldShard held) {
@@ -156,8 +145,8 @@ final class CatchUp {
         local.topology.layout(),
         toCatchUp.size(),
         toCopy.size(),
-        divergedShards,
-        shardsOverBudget,
-        bytes);
+        local.totals.diverged(),
+        local.totals.overBudget(),
+        local.totals.bytes());
   }
 }

@@ -5,9 +5,16 @@ import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A shard of this node, and what the node knows about its other replicas. */
+/**
+ * A shard of this node, and what the node knows about its other replicas.
+ *
+ * <p>Periodic work visits only the shards that have changed. The shard reports its own changes, and
+ * code that changes a {@link Source} must call {@link #markChanged}.
+ */
 final class HeldShard {
   /** The knowledge about one other current replica. */
   static final class Source {
@@ -71,7 +78,31 @@ final class HeldShard {
 
   long sealCandidateNanos;
 
-  HeldShard(BucketDefinition bucket, int partition, Shard shard, ReplicaSet replicas, int self) {
+  /** Whether the shard is in the queue of those to review. */
+  boolean needsReview;
+
+  /** The time for which the shard waits to be swept, by which the purger sorts it. */
+  long sweepMillis = Long.MAX_VALUE;
+
+  /** This shard's part of the totals. */
+  ShardTotals counted = ShardTotals.ZERO;
+
+  /** The cache that all shards of the bucket share. */
+  final Map<SharedSummaries.Direction, SharedSummaries> bucketSummaries;
+
+  private final Queue<HeldShard> toReview;
+  private @Nullable ShardSummary summary;
+
+  HeldShard(
+      BucketDefinition bucket,
+      int partition,
+      Shard shard,
+      ReplicaSet replicas,
+      int self,
+      Map<SharedSummaries.Direction, SharedSummaries> bucketSummaries,
+      Queue<HeldShard> toReview) {
+    this.bucketSummaries = bucketSummaries;
+    this.toReview = toReview;
     this.bucket = bucket;
     this.partition = partition;
     this.lastSource = partition;
@@ -79,6 +110,22 @@ final class HeldShard {
     this.replicas = replicas;
     this.isCurrent = replicas.isCurrent(self);
     replicas.current().stream().filter(id -> id != self).forEach(id -> sources.add(new Source(id)));
+  }
+
+  /** Discards the summaries that include this shard, and has it reviewed at the next tick. */
+  void markChanged() {
+    if (summary != null) {
+      summary = null;
+      bucketSummaries.clear();
+    }
+    requestReview();
+  }
+
+  void requestReview() {
+    if (!needsReview) {
+      needsReview = true;
+      toReview.add(this);
+    }
   }
 
   /**
@@ -119,11 +166,29 @@ final class HeldShard {
   }
 
   boolean isOverBudget() {
-    return sources.stream().anyMatch(source -> source.isOverBudget);
+    for (Source source : sources) {
+      if (source.isOverBudget) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  ShardTotals totals() {
+    boolean isDiverged = isDiverged();
+    return new ShardTotals(
+        shard.bytes(),
+        shard.tombstones(),
+        isDiverged ? 1 : 0,
+        !isDiverged && isOverBudget() ? 1 : 0);
   }
 
   ShardSummary summary() {
-    return new ShardSummary(
-        partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
+    if (summary == null) {
+      summary =
+          new ShardSummary(
+              partition, shard.tree.root(), shard.high(), shard.sealed(), synced(), shard.purged());
+    }
+    return summary;
   }
 }

@@ -13,10 +13,12 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.loadbalancer.hash.Murmur3;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,14 @@ final class LocalShards {
 
   /** In the order of buckets and partitions. */
   List<HeldShard> all = List.of();
+
+  /**
+   * The shards that have changed since their last review, or whose review waits for time to pass.
+   */
+  final Queue<HeldShard> toReview = new ArrayDeque<>();
+
+  /** The sums over all shards, each as of its last {@link #count}. */
+  ShardTotals totals = ShardTotals.ZERO;
 
   /** The shards of each bucket by partition; null where this node is not a replica. */
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
@@ -103,7 +113,27 @@ final class LocalShards {
     if (mustRestart || !buckets.keySet().containsAll(earlier.keySet())) {
       retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
     }
+    reviewAll();
     return mustRestart;
+  }
+
+  /** A topology can change what each shard may do. The totals must not be partial meanwhile. */
+  private void reviewAll() {
+    toReview.clear();
+    totals = ShardTotals.ZERO;
+    for (HeldShard held : all) {
+      held.needsReview = false;
+      held.counted = ShardTotals.ZERO;
+      held.markChanged();
+      count(held);
+    }
+  }
+
+  /** Brings a shard's part of the totals up to date. */
+  void count(HeldShard held) {
+    ShardTotals current = held.totals();
+    totals = totals.replacing(held.counted, current);
+    held.counted = current;
   }
 
   private boolean isCurrentIn(Topology next, HeldShard held) {
@@ -119,11 +149,15 @@ final class LocalShards {
   private @Nullable HeldShard[] open(BucketDefinition bucket) {
     List<ReplicaSet> table = topology.tableOf(bucket);
     @Nullable HeldShard[] shards = new HeldShard[table.size()];
+    Map<SharedSummaries.Direction, SharedSummaries> summaries = new HashMap<>();
     for (int partition = 0; partition < shards.length; partition++) {
       ReplicaSet replicas = table.get(partition);
       if (replicas.contains(self)) {
         Shard shard = store.open(bucket.id(), partition, bucket.storage());
-        shards[partition] = new HeldShard(bucket, partition, shard, replicas, self);
+        HeldShard held =
+            new HeldShard(bucket, partition, shard, replicas, self, summaries, toReview);
+        shard.observe(held::markChanged);
+        shards[partition] = held;
       }
     }
     return shards;
@@ -164,16 +198,27 @@ final class LocalShards {
     return held.equals(find(held.bucket.id(), held.partition));
   }
 
-  /** Returns the shards of a bucket that one member can pull from another. */
-  List<HeldShard> shared(int bucket, int puller, int source) {
-    List<HeldShard> shared = new ArrayList<>();
+  /** Returns the summaries of the shards of a bucket that one member can pull from another. */
+  SharedSummaries shared(int bucket, int puller, int source) {
+    HeldShard any = null;
+    for (int partition = 0; any == null && partition < topology.partitions(); partition++) {
+      any = find(bucket, partition);
+    }
+    return any == null
+        ? new SharedSummaries(List.of())
+        : any.bucketSummaries.computeIfAbsent(
+            new SharedSummaries.Direction(puller, source), _ -> summarize(bucket, puller, source));
+  }
+
+  private SharedSummaries summarize(int bucket, int puller, int source) {
+    List<ShardSummary> summaries = new ArrayList<>();
     for (int partition = 0; partition < topology.partitions(); partition++) {
       HeldShard held = find(bucket, partition);
       if (held != null && held.replicas.contains(puller) && held.replicas.isCurrent(source)) {
-        shared.add(held);
+        summaries.add(held.summary());
       }
     }
-    return shared;
+    return new SharedSummaries(summaries);
   }
 
   /** Returns whether the store has room to replace a cell of a shard. */

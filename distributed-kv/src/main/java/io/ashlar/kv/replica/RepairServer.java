@@ -70,14 +70,11 @@ final class RepairServer {
 
   /** Sends no summaries if the puller has the same ones, so replicas that agree exchange little. */
   private void compare(BucketDefinition bucket, Member puller, long fingerprint, ByteOutput out) {
-    List<ShardSummary> summaries =
-        local.shared(bucket.id(), puller.id(), local.self).stream()
-            .map(HeldShard::summary)
-            .toList();
+    SharedSummaries own = local.shared(bucket.id(), puller.id(), local.self);
     out.writeVarint(local.topology.epoch());
     Fields.writeBoolean(out, local.isComplete(bucket));
-    boolean isSame = ShardSummary.fingerprint(summaries) == fingerprint;
-    Fields.writeList(out, isSame ? List.of() : summaries, summary -> summary.write(out));
+    boolean isSame = own.fingerprint == fingerprint;
+    Fields.writeList(out, isSame ? List.of() : own.summaries, summary -> summary.write(out));
   }
 
   private static void tree(MerkleTree tree, ByteInput branches, ByteOutput out) {

@@ -25,10 +25,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The shards of one node in one store (memory or disk), as a state machine without threads or I/O
- * of its own. Confined to one thread. Its owner commits the store before any message leaves.
+ * of its own. Confined to one thread. Its owner commits the store before any message leaves, except
+ * those of {@link Outbox#beforeCommit}.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+  /** Bounds the periodic work of one turn, because calls wait while it runs. */
+  static final int SHARDS_PER_TURN = 1_024;
 
   private static final int PREFETCH_GROUP_SIZE = 32;
 
@@ -48,6 +52,9 @@ public final class Replica {
   /** Keeps the compiler from removing the reads of {@link #prefetch}. */
   @SuppressWarnings("UnusedVariable")
   private int sink;
+
+  /** How many shards at the head of the queue have yet to be reviewed in this tick. */
+  private int reviewsLeft;
 
   private @Nullable String readFailure;
   private boolean canWrite = true;
@@ -69,6 +76,7 @@ public final class Replica {
     if (mustRestart) {
       catchUp.begin();
     }
+    reviewsLeft = 0;
     purger.adopt(hasNewEpoch);
     antiEntropy.adopt(mustRestart);
   }
@@ -159,20 +167,49 @@ public final class Replica {
     canWrite = isWritable;
   }
 
-  /** Does periodic work. Called at each heartbeat. */
+  /** Begins the periodic work, and does its first slice. Called at each heartbeat. */
   public void tick() {
     if (canWrite) {
       tryRun(antiEntropy::tick);
       catchUp.review();
       purger.tick();
+      reviewsLeft = local.toReview.size();
+      review();
+    }
+  }
+
+  /** Returns whether {@link #continueTick} has work left. */
+  public boolean isTicking() {
+    return canWrite && (reviewsLeft > 0 || antiEntropy.isInRound());
+  }
+
+  /** Does the next slice of the periodic work. This reads and writes no file. */
+  public void continueTick() {
+    if (isTicking()) {
+      antiEntropy.continueRound();
+      review();
+    }
+  }
+
+  private void review() {
+    long now = local.nanos();
+    for (int i = 0; i < SHARDS_PER_TURN && reviewsLeft > 0; i++) {
+      reviewsLeft--;
+      HeldShard held = local.toReview.remove();
+      held.needsReview = false;
+      if (local.holds(held)) {
+        local.count(held);
+        purger.review(held, now);
+      }
     }
   }
 
   /**
-   * Frees the space in about this many leaves, and returns whether more can be freed immediately.
+   * Frees the space in about this many leaves, and returns whether it should be called again soon.
    */
   public boolean sweep(int maxLeaves) {
-    return canWrite && tryRun(() -> purger.sweep(maxLeaves)) && purger.isSweeping();
+    return (canWrite && tryRun(() -> purger.sweep(maxLeaves)) && purger.isSweeping())
+        || isTicking();
   }
 
   private boolean tryRun(Runnable work) {
@@ -201,8 +238,8 @@ public final class Replica {
     return local.all.stream().map(held -> held.shard).toList();
   }
 
-  /** Returns the number of tombstones. */
+  /** Returns the number of tombstones, as of the last review of each shard. */
   public long tombstones() {
-    return local.all.stream().mapToLong(held -> held.shard.tombstones()).sum();
+    return local.totals.tombstones();
   }
 }

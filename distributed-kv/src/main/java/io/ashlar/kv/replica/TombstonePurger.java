@@ -5,8 +5,13 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Merge;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.NavigableSet;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Frees the space of tombstones and expired values, without resurrecting deleted values.
@@ -25,10 +30,15 @@ import java.util.Set;
  * </ol>
  *
  * <p>An absent replica blocks these steps until it returns or is removed.
+ *
+ * <p>A shard is reviewed only if it has changed, a replica has reported something new about it, it
+ * waits to seal a counter, or its first value has expired. All other shards cost nothing.
  */
 final class TombstonePurger {
   /** Bounds the entries that one tick reads without freeing them. */
   private static final int MAX_KEPT_PER_TICK = 50_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
 
   private final LocalShards local;
 
@@ -37,14 +47,18 @@ final class TombstonePurger {
 
   private final Set<Integer> serving = new HashSet<>();
 
-  /** The index of the shard that is being swept. */
-  private int shardIndex;
+  /** The shards whose first value has yet to expire, by that time. */
+  private final NavigableSet<HeldShard> waiting =
+      new TreeSet<>(
+          Comparator.<HeldShard>comparingLong(held -> held.sweepMillis)
+              .thenComparingInt(held -> held.bucket.id())
+              .thenComparingInt(held -> held.partition));
+
+  /** The shards that have something to free. The first one is being swept. */
+  private final SequencedSet<HeldShard> toSweep = new LinkedHashSet<>();
 
   /** The leaf of that shard's Merkle tree at which the sweep continues. */
   private int nextLeaf;
-
-  /** How many shards the sweep has yet to visit in this tick. */
-  private int shardsLeft;
 
   /** How many more entries the sweep may read in this tick without freeing them. */
   private int allowance;
@@ -59,7 +73,11 @@ final class TombstonePurger {
     local.topology.members().stream()
         .filter(Member::isServing)
         .forEach(member -> serving.add(member.id()));
-    shardsLeft = 0;
+    // All shards are about to be reviewed, which schedules them again.
+    waiting.forEach(held -> held.sweepMillis = NEVER);
+    waiting.clear();
+    toSweep.clear();
+    nextLeaf = 0;
     if (hasNewEpoch) {
       for (HeldShard held : local.all) {
         for (HeldShard.Source source : held.sources) {
@@ -70,13 +88,38 @@ final class TombstonePurger {
     }
   }
 
+  /** Requests a review of the shards in which a value has expired. */
   void tick() {
-    if (isSettled) {
-      long now = local.nanos();
-      local.all.forEach(held -> advance(held, now));
+    long now = expiryMillis();
+    while (!waiting.isEmpty() && waiting.getFirst().sweepMillis <= now) {
+      HeldShard held = waiting.removeFirst();
+      held.sweepMillis = NEVER;
+      held.requestReview();
     }
-    shardsLeft = local.all.size();
     allowance = MAX_KEPT_PER_TICK;
+  }
+
+  /** Expiry spreads to all replicas, so it uses only a time that a majority has confirmed. */
+  private long expiryMillis() {
+    return local.settings.time().get().confirmedMillis();
+  }
+
+  /** Takes a shard's next step towards a purge, and schedules its sweep. */
+  void review(HeldShard held, long nowNanos) {
+    if (isSettled) {
+      advance(held, nowNanos);
+    }
+    held.shard.dropUnusedBounds();
+    long due = held.shard.nextSweepMillis();
+    if (due <= expiryMillis()) {
+      toSweep.add(held);
+    } else if (due != held.sweepMillis) {
+      waiting.remove(held);
+      held.sweepMillis = due;
+      if (due != NEVER) {
+        waiting.add(held);
+      }
+    }
   }
 
   private void advance(HeldShard held, long now) {
@@ -98,6 +141,9 @@ final class TombstonePurger {
       held.sealCandidate = high;
       held.sealCandidateNanos = now;
     }
+    if (held.sealCandidate > shard.sealed()) {
+      held.requestReview(); // Only time has to pass.
+    }
   }
 
   private long graceNanos(HeldShard held) {
@@ -107,23 +153,18 @@ final class TombstonePurger {
   }
 
   boolean isSweeping() {
-    return shardsLeft > 0 && allowance > 0;
+    return !toSweep.isEmpty() && allowance > 0;
   }
 
-  /**
-   * Sweeps a few leaves. Expiry spreads to all replicas, so it uses only a time that a majority has
-   * confirmed.
-   */
+  /** Sweeps a few leaves. */
   void sweep(int maxLeaves) {
-    long now = local.settings.time().get().confirmedMillis();
+    long now = expiryMillis();
     for (int swept = 0; swept < maxLeaves && isSweeping(); ) {
-      shardIndex %= local.all.size();
-      Shard shard = local.all.get(shardIndex).shard;
+      Shard shard = toSweep.getFirst().shard;
       BitSet next = shard.nextToSweep(nextLeaf, now);
       nextLeaf = next.length();
       if (next.isEmpty()) {
-        shardIndex++;
-        shardsLeft--;
+        toSweep.removeFirst().requestReview(); // Its next sweep is due at another time now.
       } else {
         allowance -= shard.sweep(next, now);
         swept += next.cardinality();

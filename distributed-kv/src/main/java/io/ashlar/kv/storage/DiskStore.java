@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * cost more than the cells. So a batch appends only its changed leaves to a <i>journal</i>, and an
  * occasional <i>checkpoint</i> rewrites the trees and starts the journal again. Both are in the
  * same batches as the cells, so trees and cells agree after any crash.
+ *
+ * <p>A commit has up to four steps: {@link #write}, {@link #beginForce}, {@link #force} and {@link
+ * #onForced}. Only the force may run in another thread, while the shards are read and changed.
  */
 public final class DiskStore implements ShardStore {
   /** Must also be the default of the engine, which maps its log only for buffered writes. */
@@ -82,9 +86,19 @@ public final class DiskStore implements ShardStore {
   private final Map<ByteBuffer, byte[]> uncommitted = new HashMap<>();
   private final List<DiskShard> changed = new ArrayList<>();
 
+  /**
+   * The parts that have changed since the last {@link #beginForce}: keys, shards whose counters
+   * have risen, and this store for the topology and the node's record.
+   */
+  private Set<Object> unforced = new HashSet<>();
+
+  /** The parts that the running force makes durable. */
+  private Set<Object> forcing = Set.of();
+
   /** The size of the deleted shards that still await a compaction, by bucket id. */
   private final Map<Integer, Long> deleted = new TreeMap<>();
 
+  private long liveBytes;
   private long unmeasuredBytes;
   private boolean needsSync;
   private boolean hasDeletedShards;
@@ -125,6 +139,7 @@ public final class DiskStore implements ShardStore {
                   cluster.name()));
     }
     readTrees();
+    shards.values().forEach(DiskShard::countBytes);
     // The amount of garbage is not stored, so assume that every shard is worth compacting.
     shards.values().forEach(shard -> shard.garbageBytes = RANGE_BYTES);
     measure();
@@ -190,6 +205,7 @@ public final class DiskStore implements ShardStore {
   /** Stores a topology with the next commit. */
   public void putTopology(byte[] topology) {
     batch.put(TOPOLOGY, topology);
+    unforced.add(this);
     needsSync = true;
   }
 
@@ -206,6 +222,7 @@ public final class DiskStore implements ShardStore {
       if (!kept.contains(shard)) {
         shards.remove(shard.prefix);
         changed.remove(shard);
+        liveBytes -= shard.countedBytes;
         if (shard.bytes() > 0) {
           batch.deleteRange(shard.prefix, endOf(shard));
           deleted.merge(KeyLayout.bucket(shard.prefix), shard.bytes(), Long::sum);
@@ -224,7 +241,7 @@ public final class DiskStore implements ShardStore {
 
   /** Checks the free space of the disk. */
   public void measure() {
-    space.measure(shards.values().stream().mapToLong(Shard::bytes).sum());
+    space.measure(liveBytes);
     unmeasuredBytes = 0;
   }
 
@@ -241,6 +258,7 @@ public final class DiskStore implements ShardStore {
 
   private void writeRecord() {
     batch.put(RECORD, record.encode());
+    unforced.add(this);
     needsSync = true;
   }
 
@@ -254,9 +272,49 @@ public final class DiskStore implements ShardStore {
     return uncommitted.size();
   }
 
-  /** Writes all changes. After an exception they remain, and the next commit tries again. */
-  @SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array
+  /** Takes all steps of a commit in this thread. */
   public void commit() {
+    write();
+    if (beginForce()) {
+      force();
+      onForced();
+    }
+  }
+
+  /**
+   * Returns whether the written changes need a force. If not, they count as committed. The previous
+   * force must have succeeded.
+   */
+  public boolean beginForce() {
+    boolean isNeeded = needsSync;
+    needsSync = false;
+    if (!unforced.isEmpty()) {
+      forcing = isNeeded ? unforced : Set.of();
+      unforced = new HashSet<>();
+    }
+    return isNeeded;
+  }
+
+  /** Makes all written changes survive a power loss. Called by any thread. */
+  public void force() {
+    store.write(new WriteBatch(), WriteOptions.sync());
+  }
+
+  /** Counts the changes up to the last {@link #beginForce} as committed. */
+  public void onForced() {
+    forcing = Set.of();
+  }
+
+  private boolean isCommitted(Object part) {
+    return !unforced.contains(part) && !forcing.contains(part);
+  }
+
+  /**
+   * Hands all changes to the operating system. After an exception they remain, and the next call
+   * tries again.
+   */
+  @SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array
+  public void write() {
     if (hasDeletedShards
         || journalEntries >= MAX_JOURNAL_ENTRIES
         || journalBytes >= MAX_JOURNAL_BYTES) {
@@ -267,7 +325,7 @@ public final class DiskStore implements ShardStore {
     if (batch.count() == 0) {
       return;
     }
-    write();
+    writeBatch();
     if (hasDeletedShards) {
       recent.clear();
     } else {
@@ -275,7 +333,6 @@ public final class DiskStore implements ShardStore {
           (key, cell) -> recent.put(key.array(), cell.length == 0 ? null : Cell.of(cell)));
     }
     uncommitted.clear();
-    needsSync = false;
     hasDeletedShards = false;
     if (batch.sizeBytes() > MAX_REUSED_BYTES) {
       batch = new WriteBatch();
@@ -284,16 +341,15 @@ public final class DiskStore implements ShardStore {
     }
   }
 
-  private void write() {
-    WriteOptions options = needsSync ? WriteOptions.sync() : BUFFERED;
+  private void writeBatch() {
     try {
-      store.write(batch, options);
+      store.write(batch, BUFFERED);
     } catch (StorageException e) {
       // The disk may have filled up since it was measured.
       if (!space.tryReleaseReserve()) {
         throw e;
       }
-      store.write(batch, options);
+      store.write(batch, BUFFERED);
     }
     unmeasuredBytes += batch.sizeBytes();
     if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
@@ -307,23 +363,23 @@ public final class DiskStore implements ShardStore {
    */
   public @Nullable Runnable takeGarbageCompaction() {
     List<DiskShard> range = new ArrayList<>();
-    long liveBytes = 0;
+    long rangeBytes = 0;
     long garbageBytes = 0;
     for (Iterator<DiskShard> rest = shards.values().iterator(); rest.hasNext(); ) {
       DiskShard shard = rest.next();
       range.add(shard);
-      liveBytes += shard.bytes();
+      rangeBytes += shard.bytes();
       garbageBytes += shard.garbageBytes;
-      if (liveBytes >= RANGE_BYTES || !rest.hasNext()) {
-        if (garbageBytes >= Math.max(MIN_GARBAGE_BYTES, liveBytes / GARBAGE_RATIO)
-            && space.hasRoomFor(liveBytes)) {
+      if (rangeBytes >= RANGE_BYTES || !rest.hasNext()) {
+        if (garbageBytes >= Math.max(MIN_GARBAGE_BYTES, rangeBytes / GARBAGE_RATIO)
+            && space.hasRoomFor(rangeBytes)) {
           range.forEach(compacted -> compacted.garbageBytes = 0);
           byte[] from = range.get(0).prefix;
           byte[] to = endOf(shard);
           return () -> store.compactRange(from, to);
         }
         range.clear();
-        liveBytes = 0;
+        rangeBytes = 0;
         garbageBytes = 0;
       }
     }
@@ -409,6 +465,9 @@ public final class DiskStore implements ShardStore {
     /** Whether the shard has changed since the last checkpoint. */
     boolean isInJournal;
 
+    /** This shard's part of {@link #liveBytes}. */
+    long countedBytes;
+
     DiskShard(byte[] prefix) {
       super(prefix);
     }
@@ -421,7 +480,7 @@ public final class DiskStore implements ShardStore {
     @Override
     public @Nullable Cell get(byte[] key) {
       if (hasDeletedShards) {
-        commit(); // This shard may be the successor of a deleted one.
+        write(); // This shard may be the successor of a deleted one.
       }
       if (tree.leaf(KeyLayout.leaf(key)) == 0) {
         return null;
@@ -443,13 +502,35 @@ public final class DiskStore implements ShardStore {
       } else {
         batch.put(key, bytes);
       }
-      uncommitted.put(ByteBuffer.wrap(key), bytes);
+      ByteBuffer wrapped = ByteBuffer.wrap(key);
+      uncommitted.put(wrapped, bytes);
+      unforced.add(wrapped);
       changedLeaves.set(KeyLayout.leaf(key));
-      onChange();
+      countBytes();
+      markChanged();
+    }
+
+    void countBytes() {
+      liveBytes += bytes() - countedBytes;
+      countedBytes = bytes();
     }
 
     @Override
-    void onChange() {
+    public boolean isCommitted(byte[] key) {
+      DiskStore owner = DiskStore.this;
+      return (unforced.isEmpty() && forcing.isEmpty())
+          || (owner.isCommitted(owner)
+              && owner.isCommitted(this)
+              && owner.isCommitted(ByteBuffer.wrap(key)));
+    }
+
+    @Override
+    void onCountersRaised() {
+      unforced.add(this);
+      markChanged();
+    }
+
+    private void markChanged() {
       needsSync |= isSynced;
       isInJournal = true;
       if (!isChanged) {
@@ -464,7 +545,7 @@ public final class DiskStore implements ShardStore {
       if (leaves.stream().allMatch(leaf -> tree.leaf(leaf) == 0)) {
         return true;
       } else if (hasDeletedShards || changedLeaves.intersects(leaves) || changed.isEmpty()) {
-        commit(); // Without changes this is free, unless an earlier commit has failed.
+        write(); // Without changes this is free, unless an earlier write has failed.
       }
       ReadOptions range =
           ReadOptions.ofDefaults().from(startOf(leaves.nextSetBit(0))).to(startOf(leaves.length()));

@@ -16,6 +16,10 @@ final class LeafBounds {
     min = initial;
   }
 
+  long min() {
+    return min;
+  }
+
   /** Lowers the bound of a leaf to a value, unless it is lower already. */
   void lower(int leaf, long value) {
     bounds[leaf] = Math.min(bounds[leaf], value);

@@ -44,6 +44,7 @@ public abstract class Shard {
   /** The size of the entries that were replaced since a store on disk last compacted this shard. */
   long garbageBytes;
 
+  private Runnable observer = () -> {};
   private long high;
   private long sealed;
   private long purged;
@@ -95,8 +96,22 @@ public abstract class Shard {
   /** Stores a copy of a cell, or removes the key. */
   abstract void set(byte[] key, @Nullable Cell cell);
 
-  /** Called after a change of the counters. */
-  void onChange() {}
+  /**
+   * Returns whether everything that a read of a key depends on is as durable as its bucket demands:
+   * its cell or its removal, this shard's counters, the topology and the node's record. The counter
+   * of another key's write is left out, because a read does not return it.
+   */
+  public boolean isCommitted(byte[] key) {
+    return true;
+  }
+
+  /** Called after the counters have risen without a write. */
+  void onCountersRaised() {}
+
+  /** Sets the one observer, which is called after each change of a cell or a counter. */
+  public final void observe(Runnable newObserver) {
+    observer = newObserver;
+  }
 
   /**
    * Replaces the cell of a key.
@@ -121,6 +136,7 @@ public abstract class Shard {
     }
     tree.add(leaf, change);
     set(key, next);
+    observer.run();
   }
 
   private void count(byte[] key, Cell cell, int sign) {
@@ -184,7 +200,8 @@ public abstract class Shard {
       purged = Math.max(purged, newPurged);
       sealed = Math.max(purged, Math.max(sealed, newSealed));
       high = Math.max(sealed, Math.max(high, newHigh));
-      onChange();
+      onCountersRaised();
+      observer.run();
     }
   }
 
@@ -229,6 +246,23 @@ public abstract class Shard {
     return new Census(values - expired[0], root[0]);
   }
 
+  /**
+   * Returns the earliest time at which a sweep may free something, unless the shard changes. That
+   * is {@code Long.MIN_VALUE} if it has tombstones to purge, and {@code Long.MAX_VALUE} for never.
+   */
+  public final long nextSweepMillis() {
+    if (tombstones > 0 && firstTombstone != null && firstTombstone.min() <= purged) {
+      return Long.MIN_VALUE;
+    }
+    return expiring > 0 && firstExpiry != null ? firstExpiry.min() : NOTHING_TO_SWEEP;
+  }
+
+  /** Frees the bounds that no entry needs. */
+  public final void dropUnusedBounds() {
+    firstExpiry = expiring == 0 ? null : firstExpiry;
+    firstTombstone = tombstones == 0 ? null : firstTombstone;
+  }
+
   /** Returns the leaves that may have expired values or purgeable tombstones. */
   private BitSet leavesToSweep(long nowMillis) {
     BitSet leaves = new BitSet(MerkleTree.LEAVES);
@@ -255,8 +289,7 @@ public abstract class Shard {
    * entries lie between them, so they can be read in one pass.
    */
   public final BitSet nextToSweep(int fromLeaf, long nowMillis) {
-    firstExpiry = expiring == 0 ? null : firstExpiry;
-    firstTombstone = tombstones == 0 ? null : firstTombstone;
+    dropUnusedBounds();
     BitSet due = leavesToSweep(nowMillis);
     BitSet leaves = new BitSet();
     long left = due.isEmpty() ? 0 : Math.min(MAX_SWEPT_LEAVES, leavesOf(MAX_SWEPT_BYTES));

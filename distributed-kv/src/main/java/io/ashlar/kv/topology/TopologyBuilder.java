@@ -32,9 +32,7 @@ public final class TopologyBuilder {
 
   public static final int DEFAULT_REPLICAS = 3;
 
-  /**
-   * Every node compares every shard once a second, so even an empty bucket costs processor time.
-   */
+  /** Even an empty bucket costs memory for its shards, and a message to each peer every second. */
   private static final int MAX_BUCKETS = 500;
 
   /** A value stores the version of its type in one signed byte. */

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Episodes in which nodes lose data, or return with old data. */
 final class DurabilityEpisodes {
+  static final String READ_PASSES = "a read has passed a force";
+  static final String READ_WAITS = "a read has waited for a force";
+
   private DurabilityEpisodes() {}
 
   /**
@@ -158,6 +161,41 @@ final class DurabilityEpisodes {
       stage.reconnect();
       stage.read(stage.any(stage.processes()), keys);
       keys = stage.fill(9);
+    }
+  }
+
+  /**
+   * Keys are read while the forces of their writes take long, and the power fails before those end.
+   * Whatever a linearizable read has returned must be on the disks of a majority.
+   */
+  static void powerLossDuringAForce(Stage stage) {
+    stage.storage = BucketStorage.SYNC;
+    stage.form();
+    for (int round = 0; round < 3; round++) {
+      List<Key> keys = stage.shuffled(stage.fill(12));
+      List<CompletableFuture<?>> calls = new ArrayList<>();
+      keys.subList(0, 8).forEach(key -> calls.add(stage.beginAnyWrite(CLIENT, key)));
+      // A write has several rounds, and each node becomes slow at another point of them.
+      for (String name : stage.shuffled(stage.nodes.members())) {
+        stage.simulation.runFor(Duration.ofNanos(stage.random.nextInt(1_000_000)));
+        if (stage.random.nextInt(5) > 0) {
+          stage.nodes.holdForces(name);
+        }
+      }
+      stage.run(stage.random.nextInt(20));
+      for (Key key : keys) {
+        CompletableFuture<?> read = stage.ledger.beginRead(CLIENT, key);
+        calls.add(read);
+        stage.run(10);
+        stage.simulation.reached(read.isDone() ? READ_PASSES : READ_WAITS);
+        if (read.isDone() && key.model().isLinearizable()) {
+          stage.ledger.requireDurable(key);
+        }
+      }
+      stage.crashAll();
+      calls.forEach(stage::await);
+      stage.reconnect();
+      stage.read(stage.any(stage.processes()), keys);
     }
   }
 

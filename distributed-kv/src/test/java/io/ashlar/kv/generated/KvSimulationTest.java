@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();
   static final int CI_ROUNDS = 6;
+  static final int FORCE_SEEDS = 8;
 
   /** A shorter sweep injects too few faults to fill every cell of the coverage matrix. */
   private static final int MIN_SEEDS_FOR_FULL_COVERAGE = 300;
@@ -96,6 +97,17 @@ class KvSimulationTest {
     sweep(
         SimulatedCluster.checkOnSlowDisks(),
         SweepPlan.ofProperties(FIRST + 2_000, Tier.select(1, 1, 200)));
+  }
+
+  @Test
+  void readsReturnNothingThatAPowerLossDuringAForceUndoes() {
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(2, FORCE_SEEDS, 2_000));
+    Map<String, Integer> reached =
+        sweep(Episode.check(DurabilityEpisodes::powerLossDuringAForce), plan);
+    if (isExhaustive(plan, FORCE_SEEDS)) {
+      assertThat(reached)
+          .containsKeys(DurabilityEpisodes.READ_PASSES, DurabilityEpisodes.READ_WAITS);
+    }
   }
 
   @Test

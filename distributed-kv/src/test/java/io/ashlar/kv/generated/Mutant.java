@@ -109,6 +109,14 @@ enum Mutant {
       "storage/DiskStore",
       "needsSync |= isSynced;",
       ""),
+  ANSWERS_EVERY_READ_AT_ONCE(
+      new Check(
+          seed -> run(Episode.check(DurabilityEpisodes::powerLossDuringAForce), seed),
+          KvSimulationTest.FORCE_SEEDS,
+          "after a power loss"),
+      "replica/CallServer",
+      "shard.isCommitted(request.key)",
+      "true"),
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
       episodic(Episode.CONCURRENT_CALLS, "was replaced"),
       "replica/CallServer",

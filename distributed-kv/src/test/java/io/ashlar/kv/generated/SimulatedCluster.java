@@ -140,6 +140,10 @@ final class SimulatedCluster {
     this.administrator =
         isAdministered ? new Administrator(simulation, nodes, configuration) : null;
     nodes.partitions = configuration.partitions();
+    if (variant == Variant.SLOW_DISKS) {
+      SeededRandom forces = simulation.random("forces");
+      nodes.forceNanos = () -> forces.nextLong(Duration.ofMillis(60).toNanos());
+    }
     nodes.options =
         builder -> {
           if (builder instanceof KvNodeBuilder node) {

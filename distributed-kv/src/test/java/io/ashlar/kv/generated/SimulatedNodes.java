@@ -65,6 +65,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -163,6 +164,12 @@ public final class SimulatedNodes implements NodeProgram {
   private final Map<String, List<Runnable>> hungDisks = new TreeMap<>();
 
   private final Set<String> workingLogs = new HashSet<>();
+
+  /** The nodes whose buckets cannot finish an fsync, and the force that waits. */
+  private final Map<String, List<Runnable>> heldForces = new TreeMap<>();
+
+  /** How long a force takes before any of its data is durable. */
+  LongSupplier forceNanos = () -> 0;
 
   /** The processes whose callbacks are blocked, and the tasks that wait for them. */
   private final Map<String, List<Runnable>> blockedCallbacks = new TreeMap<>();
@@ -424,6 +431,7 @@ public final class SimulatedNodes implements NodeProgram {
                 switch (purpose) {
                   case "kv-group" -> task -> node.executor().execute(() -> reopenGroup(task));
                   case "kv-close" -> task -> node.executor().execute(() -> stop(node.name(), task));
+                  case "kv-force" -> forceThreadOf(node);
                   default -> threadOf(node, purpose);
                 },
             () -> "boot " + boots.getOrDefault(node.name(), 0),
@@ -456,6 +464,24 @@ public final class SimulatedNodes implements NodeProgram {
     };
   }
 
+  private Executor forceThreadOf(SimulatedNode node) {
+    ScheduledExecutorService thread = node.executor("kv-force");
+    return task -> {
+      Runnable force = () -> thread.schedule(task, forceNanos.getAsLong(), TimeUnit.NANOSECONDS);
+      List<Runnable> waiting = heldForces.get(node.name());
+      if (waiting == null) {
+        force.run();
+      } else {
+        waiting.add(force);
+      }
+    };
+  }
+
+  /** Holds the forces of a node's buckets back, until {@link #resumeDisks} or its next crash. */
+  public void holdForces(String name) {
+    heldForces.putIfAbsent(name, new ArrayList<>());
+  }
+
   /** Stops the disk threads of a node, until {@link #resumeDisks} or its next crash. */
   public void hangDisk(String name) {
     hungDisks.putIfAbsent(name, new ArrayList<>());
@@ -473,9 +499,11 @@ public final class SimulatedNodes implements NodeProgram {
     return () -> blockedCallbacks.remove(name).forEach(Runnable::run);
   }
 
-  void resumeDisks() {
-    List<List<Runnable>> waiting = List.copyOf(hungDisks.values());
+  public void resumeDisks() {
+    List<List<Runnable>> waiting = new ArrayList<>(hungDisks.values());
+    waiting.addAll(heldForces.values());
     hungDisks.clear();
+    heldForces.clear();
     workingLogs.clear();
     waiting.forEach(tasks -> tasks.forEach(Runnable::run));
   }
@@ -551,6 +579,7 @@ public final class SimulatedNodes implements NodeProgram {
     incarnations.remove(node.name());
     servers.remove(node.name());
     hungDisks.remove(node.name());
+    heldForces.remove(node.name());
     if (kind != CrashKind.PROCESS_KILL) {
       boots.merge(node.name(), 1, Integer::sum);
     }

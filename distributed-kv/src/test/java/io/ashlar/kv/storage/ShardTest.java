@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Both kinds of shards against a sorted map. */
@@ -122,6 +123,40 @@ class ShardTest {
       }
 
       assertThat(census).isEqualTo(new Shard.Census(shard.values(), shard.tree.root()));
+    }
+  }
+
+  @Test
+  void readIsCommittedOnlyIfEverythingThatItDependsOnIsForced(@TempDir Path directory) {
+    try (LsmStore lsm = LsmStore.open(directory)) {
+      DiskStore store = new DiskStore(lsm, UNLIMITED, CLUSTER, "boot", 1 << 14);
+      Shard shard = store.open(1, 0, BucketStorage.SYNC);
+      Shard neighbor = store.open(2, 0, BucketStorage.SYNC);
+      byte[] key = KeyLayout.of(1, 1, new byte[] {1});
+      byte[] other = KeyLayout.of(1, 1, new byte[] {2});
+      Cell cell = Cell.tombstone();
+      cell.stamp(1, 1, 0);
+
+      shard.replace(other, null, cell);
+      neighbor.raisePurgeFloor(5);
+      assertThat(shard.isCommitted(key)).as("beside other changes").isTrue();
+
+      for (Runnable change :
+          List.<Runnable>of(
+              () -> shard.replace(key, null, cell),
+              () -> shard.replace(key, shard.get(key), null),
+              () -> shard.raisePurgeFloor(9),
+              () -> store.putTopology(new byte[1]),
+              () -> store.markComplete(7))) {
+        change.run();
+        assertThat(shard.isCommitted(key)).isFalse();
+        store.write();
+        assertThat(store.beginForce()).isTrue();
+        assertThat(shard.isCommitted(key)).isFalse();
+        store.force();
+        store.onForced();
+        assertThat(shard.isCommitted(key)).isTrue();
+      }
     }
   }
 
