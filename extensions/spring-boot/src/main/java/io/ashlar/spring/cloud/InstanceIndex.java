@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -17,9 +18,16 @@ import org.springframework.cloud.client.ServiceInstance;
  * server in the list, and creates a new list of up to thousands of entries for each choice. An
  * index can be reused for all lists with the same addresses in the same order.
  *
+ * <p>Spring computes a weighted list while it is read, so reading all of it costs the sum of the
+ * weights. Only its <i>head</i> is compared, which is the shortest beginning that has every server.
+ * The weights are the same if the list is as long and the servers have the same metadata.
+ *
  * <p>Without weights, Spring's cache returns the same list object until it expires. Such a list is
- * compared in full only once. A supplier might still change it in place, so each later comparison
- * reads the next few instances. Thread-safe.
+ * compared in full only once.
+ *
+ * <p>Two changes show in neither comparison: a supplier may change its list in place, and a custom
+ * weight function may exchange weights for reasons of its own. To find them, each comparison also
+ * reads the next few instances of one recent list. Thread-safe.
  */
 final class InstanceIndex {
   static final InstanceIndex EMPTY = new InstanceIndex(List.of());
@@ -28,17 +36,22 @@ final class InstanceIndex {
   private static final int SAMPLE_SIZE = 8;
 
   /** A server, and its first position in the list. */
-  private record Server(String id, String host, int port, int position) {}
+  private record Server(
+      String id, String host, int port, Map<String, String> metadata, int position) {}
+
+  /** The list that is being compared piece by piece, and where its next piece begins. */
+  private record Sample(List<ServiceInstance> instances, int from) {}
 
   private final List<Server> byPosition;
   private final Map<String, Server> byId = new HashMap<>();
+  private final int headLength;
 
-  // The last two lists that have matched, because each choice reads two.
+  // The last two lists that have matched, because a choice may read two.
   private volatile List<ServiceInstance> lastMatch;
   private volatile List<ServiceInstance> earlierMatch = List.of();
 
-  /** Where the next sample begins. A lost update merely repeats a sample. */
-  private int nextSample;
+  /** Null if the next sample begins a new list. A lost update merely repeats a sample. */
+  private volatile @Nullable Sample nextSample;
 
   InstanceIndex(List<ServiceInstance> instances) {
     lastMatch = instances;
@@ -48,8 +61,19 @@ final class InstanceIndex {
         instance ->
             byId.computeIfAbsent(
                 idOf(instance),
-                id -> new Server(id, instance.getHost(), instance.getPort(), byPosition.size()));
+                id ->
+                    new Server(
+                        id,
+                        instance.getHost(),
+                        instance.getPort(),
+                        new HashMap<>(metadataOf(instance)),
+                        byPosition.size()));
     instances.forEach(instance -> byPosition.add(seen.computeIfAbsent(instance, register)));
+    headLength = byId.values().stream().mapToInt(server -> server.position + 1).max().orElse(0);
+  }
+
+  private static Map<String, String> metadataOf(ServiceInstance instance) {
+    return Objects.requireNonNullElse(instance.getMetadata(), Map.of());
   }
 
   /**
@@ -65,8 +89,12 @@ final class InstanceIndex {
     if (instances.size() != byPosition.size()) {
       return false;
     } else if (instances == lastMatch || instances == earlierMatch) {
-      return sampleMatches(instances);
-    } else if (!matchesBetween(instances, 0, size())) {
+      return sampleMatches(instances, SAMPLE_SIZE);
+    } else if (!matchesBetween(instances, 0, headLength)) {
+      return false;
+    }
+    boolean isWeighted = headLength < size();
+    if (isWeighted && !(metadataMatches(instances) && sampleMatches(instances, headLength))) {
       return false;
     }
     earlierMatch = lastMatch;
@@ -74,13 +102,22 @@ final class InstanceIndex {
     return true;
   }
 
-  private boolean sampleMatches(List<ServiceInstance> instances) {
-    int from = nextSample;
-    int to = Math.min(size(), from + SAMPLE_SIZE);
-    if (!matchesBetween(instances, from, to)) {
+  private boolean metadataMatches(List<ServiceInstance> instances) {
+    for (Server server : byId.values()) {
+      if (!metadataOf(instances.get(server.position)).equals(server.metadata)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean sampleMatches(List<ServiceInstance> latest, int length) {
+    Sample sample = Objects.requireNonNullElseGet(nextSample, () -> new Sample(latest, 0));
+    int to = Math.min(size(), sample.from + length);
+    if (sample.instances.size() != size() || !matchesBetween(sample.instances, sample.from, to)) {
       return false; // The next sample is the same one, so each caller finds the change.
     }
-    nextSample = to == size() ? 0 : to;
+    nextSample = to == size() ? null : new Sample(sample.instances, to);
     return true;
   }
 
@@ -108,6 +145,7 @@ final class InstanceIndex {
     return byPosition.get(position).id;
   }
 
+  /** Returns the first position of a server, so that only the head of a list is ever read. */
   int positionOf(String id) {
     return Objects.requireNonNull(byId.get(id)).position;
   }

@@ -37,8 +37,8 @@ import reactor.core.publisher.Mono;
  * <p>Spring Cloud supplies two instance lists. The list for the whole service defines the
  * balancer's members. The list for one request may be narrowed by a hint, a sticky session or a
  * retry. It only restricts the choice, so the other members keep their latency and health
- * statistics. Spring Cloud does not announce changes, so each choice reads both lists, normally
- * from its cache.
+ * statistics. Spring Cloud does not announce changes, so a choice whose list differs from the
+ * members also reads the list of the whole service, normally from its cache.
  *
  * <p>Choosing an instance does not count as a call, because applications may also choose one
  * without sending anything. {@link LeaseLifecycle} counts the calls. Thread-safe.
@@ -86,21 +86,32 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   public Mono<Response<ServiceInstance>> choose(Request request) {
     ServiceInstanceListSupplier lists = supplier.get();
     return lists
-        .get()
+        .get(request)
         .next()
-        .doOnNext(this::updateMembers)
-        .then(lists.get(request).next())
-        .map(candidates -> {
-          if (candidates.isEmpty()) {
-            LOG.warn("No servers are available for the service {}", balancer.name());
-            return new EmptyResponse();
+        .flatMap(candidates -> {
+          InstanceIndex all = members;
+          if (all.size() > 0 && all.matches(candidates)) {
+            return Mono.just(respond(candidates, all, request));
           }
-          ServiceInstance chosen = candidates.get(pick(indexOf(candidates), request));
-          if (lists instanceof SelectedInstanceCallback callback) {
-            callback.selectedServiceInstance(chosen);
-          }
-          return new DefaultResponse(chosen);
+          return lists
+              .get()
+              .next()
+              .doOnNext(this::updateMembers)
+              .then(Mono.fromSupplier(() -> respond(candidates, indexOf(candidates), request)));
         });
+  }
+
+  private Response<ServiceInstance> respond(
+      List<ServiceInstance> candidates, InstanceIndex index, Request<?> request) {
+    if (candidates.isEmpty()) {
+      LOG.warn("No servers are available for the service {}", balancer.name());
+      return new EmptyResponse();
+    }
+    ServiceInstance chosen = candidates.get(index.positionOf(pick(index, request)));
+    if (supplier.get() instanceof SelectedInstanceCallback callback) {
+      callback.selectedServiceInstance(chosen);
+    }
+    return new DefaultResponse(chosen);
   }
 
   private void updateMembers(List<ServiceInstance> instances) {
@@ -124,18 +135,19 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
     return latest;
   }
 
-  /** Returns a position in the list of candidates. */
-  private int pick(InstanceIndex candidates, Request<?> request) {
+  /** Returns the id of a candidate. */
+  private String pick(InstanceIndex candidates, Request<?> request) {
     return Requests.willBeCounted(request)
         ? pickByPolicy(candidates, Requests.triedIds(request, balancer.name()))
         : pickRoundRobin(candidates);
   }
 
-  private int pickByPolicy(InstanceIndex candidates, Set<String> tried) {
+  private String pickByPolicy(InstanceIndex candidates, Set<String> tried) {
     try {
-      Member picked =
-          balancer.pick(each -> candidates.contains(each.id()) && !tried.contains(each.id()));
-      return candidates.positionOf(picked.endpoint().id());
+      return balancer
+          .pick(each -> candidates.contains(each.id()) && !tried.contains(each.id()))
+          .endpoint()
+          .id();
     } catch (NoEndpointException noneIsLeft) {
       return tried.isEmpty() ? pickAny(candidates) : pickByPolicy(candidates, Set.of());
     }
@@ -145,15 +157,15 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
    * Picks a healthy candidate in round-robin order, for a choice that gets no lease. The policy
    * would never see the load that these choices cause, and would send them all to one server.
    */
-  private int pickRoundRobin(InstanceIndex candidates) {
+  private String pickRoundRobin(InstanceIndex candidates) {
     Map<String, Member> byId = membersById();
     long first = roundRobinCursor.getAndIncrement();
     for (int skipped = 0; skipped < candidates.size(); skipped++) {
-      int position = Math.floorMod(first + skipped, candidates.size());
-      Member member = byId.get(candidates.idAt(position));
+      String id = candidates.idAt(Math.floorMod(first + skipped, candidates.size()));
+      Member member = byId.get(id);
       if (member == null || member.health() == HealthState.HEALTHY) {
         roundRobinCursor.addAndGet(skipped);
-        return position;
+        return id;
       }
     }
     return pickAny(candidates);
@@ -177,8 +189,8 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
    * Picks a random candidate, regardless of its health. The choice must come from the request's
    * list: a sticky session needs its server even if that server is unhealthy.
    */
-  private static int pickAny(InstanceIndex candidates) {
-    return ThreadLocalRandom.current().nextInt(candidates.size());
+  private static String pickAny(InstanceIndex candidates) {
+    return candidates.idAt(ThreadLocalRandom.current().nextInt(candidates.size()));
   }
 
   @Override

@@ -385,9 +385,7 @@ class PlugInTest {
         });
   }
 
-  /**
-   * Spring creates its weighted list for each reading, and we read two lists where it reads one.
-   */
+  /** Spring creates its weighted list for each reading. */
   @Test
   void choiceRebuildsNothingWhileTheListIsUnchanged() {
     ServiceInstance[] instances =
@@ -404,7 +402,7 @@ class PlugInTest {
       long springsBytes = bytesPerChoice(new RoundRobinLoadBalancer(lists, "shop"));
       System.out.printf(
           "A choice allocates %d bytes, and %d with Spring's balancer%n", bytes, springsBytes);
-      assertThat(bytes).isLessThan(springsBytes * 5 / 2);
+      assertThat(bytes).isLessThan(springsBytes * 3 / 2);
     }
   }
 
