@@ -65,7 +65,7 @@
         <configuration>
           <additionalOptions combine.children="append">
             <!-- Exported only to the adapters, and no part of the API. -->
-            <additionalOption>-Xdoclint/package:-io.ashlar.cache.concurrent</additionalOption>
+            <additionalOption>-Xdoclint/package:-io.ashlar.cache.adapter,-io.ashlar.cache.concurrent</additionalOption>
           </additionalOptions>
         </configuration>
       </plugin>

@@ -13,6 +13,8 @@ module io.ashlar.cache {
   requires static org.jspecify;
 
   exports io.ashlar.cache;
+  exports io.ashlar.cache.adapter to
+      io.ashlar.cache.jcache;
   exports io.ashlar.cache.policy;
   exports io.ashlar.cache.protection;
   exports io.ashlar.cache.concurrent to

@@ -1,5 +1,6 @@
 package io.ashlar.cache;
 
+import io.ashlar.cache.adapter.UpdatableInPlace;
 import io.ashlar.cache.load.Claims;
 import io.ashlar.cache.load.LoadCoordinator;
 import io.ashlar.cache.load.LocalAsyncCache;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 @SuppressWarnings("NullAway") // a load yields null only if its loader does, and then V includes it
-final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
+final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V>, UpdatableInPlace {
   private final String name;
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;
@@ -235,6 +236,11 @@ final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
   @Override
   public long pendingRemovals() {
     return store.pendingRemovals();
+  }
+
+  @Override
+  public void recordPutInPlace() {
+    requests.putInPlace();
   }
 
   @Override

@@ -529,7 +529,7 @@ public final class LoadCoordinator<K, V> {
         new CacheStats(
             requests.hits(),
             requests.misses(),
-            store.puts(),
+            store.puts() + requests.putsInPlace(),
             successes,
             failures,
             totalNanos,

@@ -4,10 +4,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exact counts of hits and misses that avoid contention between threads.
+ * Exact counts of hits, misses and puts that take no lock. They avoid contention between threads.
  *
  * <p>An atomic increment costs about as much as a whole hit. A plain one is nearly free, but
  * concurrent increments get lost. So each thread has a cell of its own, which it finds by its
@@ -25,6 +26,7 @@ public final class RequestCounts {
   private static final VarHandle SHARED;
   private static final VarHandle HITS;
   private static final VarHandle MISSES;
+  private static final VarHandle PUTS;
 
   static {
     try {
@@ -32,6 +34,7 @@ public final class RequestCounts {
       SHARED = lookup.findVarHandle(RequestCounts.class, "shared", Shared.class);
       HITS = lookup.findVarHandle(Cell.class, "hits", long.class);
       MISSES = lookup.findVarHandle(Cell.class, "misses", long.class);
+      PUTS = lookup.findVarHandle(Cell.class, "puts", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -45,6 +48,7 @@ public final class RequestCounts {
   private static final class Cell extends WeakReference<Thread> {
     long hits;
     long misses;
+    long puts;
     long pad1;
     long pad2;
     long pad3;
@@ -56,12 +60,12 @@ public final class RequestCounts {
     long pad9;
     long pad10;
     long pad11;
-    long pad12;
 
-    Cell(Thread owner, long hits, long misses) {
+    Cell(Thread owner, long hits, long misses, long puts) {
       super(owner);
       this.hits = hits;
       this.misses = misses;
+      this.puts = puts;
     }
   }
 
@@ -69,6 +73,7 @@ public final class RequestCounts {
   private static final class Shared {
     final LongAdder hits = new LongAdder();
     final LongAdder misses = new LongAdder();
+    final LongAdder puts = new LongAdder();
   }
 
   private final @Nullable Cell[] cells = new Cell[CELL_COUNT];
@@ -98,22 +103,34 @@ public final class RequestCounts {
     }
   }
 
-  public long hits() {
-    Shared sharedCounts = shared;
-    long sum = sharedCounts == null ? 0 : sharedCounts.hits.sum();
-    for (int i = 0; i < CELL_COUNT; i++) {
-      Cell cell = cell(i);
-      sum += cell == null ? 0 : (long) HITS.getOpaque(cell);
+  /** Counts a put that an adapter has made within a stored value. The store counts all others. */
+  public void putInPlace() {
+    Cell cell = findOrClaimCell();
+    if (cell == null) {
+      shared().puts.increment();
+    } else {
+      PUTS.setOpaque(cell, cell.puts + 1);
     }
-    return sum;
+  }
+
+  public long hits() {
+    return sum(HITS, counts -> counts.hits);
   }
 
   public long misses() {
+    return sum(MISSES, counts -> counts.misses);
+  }
+
+  public long putsInPlace() {
+    return sum(PUTS, counts -> counts.puts);
+  }
+
+  private long sum(VarHandle ofCell, Function<Shared, LongAdder> ofShared) {
     Shared sharedCounts = shared;
-    long sum = sharedCounts == null ? 0 : sharedCounts.misses.sum();
+    long sum = sharedCounts == null ? 0 : ofShared.apply(sharedCounts).sum();
     for (int i = 0; i < CELL_COUNT; i++) {
       Cell cell = cell(i);
-      sum += cell == null ? 0 : (long) MISSES.getOpaque(cell);
+      sum += cell == null ? 0 : (long) ofCell.getOpaque(cell);
     }
     return sum;
   }
@@ -141,9 +158,9 @@ public final class RequestCounts {
     Cell cell = cell(index);
     Cell claimed;
     if (cell == null) {
-      claimed = new Cell(thread, 0, 0);
+      claimed = new Cell(thread, 0, 0, 0);
     } else if (hasEnded(cell.get())) {
-      claimed = new Cell(thread, cell.hits, cell.misses);
+      claimed = new Cell(thread, cell.hits, cell.misses, cell.puts);
     } else {
       return null;
     }

@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 record CacheLimits(
     long maximumSize, @Nullable Duration expireAfterWrite, @Nullable Duration expireAfterAccess) {
+  /** Returns whether each write extends the life of an entry, whatever the expiry policy says. */
+  boolean renewOnWrite() {
+    return expireAfterWrite != null || expireAfterAccess != null;
+  }
+
   /**
    * Returns the lifetime that the expiry policy has chosen, capped at the remainder of {@code
    * expireAfterWrite}.

@@ -35,6 +35,8 @@ class JCacheTckTest {
   @BeforeAll
   static void prepareTheKit() {
     LOG.setLevel(Level.OFF);
+    // Otherwise the kit's servers listen on the machine's network address.
+    System.setProperty("org.jsr107.tck.support.server.address", "127.0.0.1");
     System.setProperty(Cache.class.getName(), io.ashlar.cache.Cache.class.getName());
     System.setProperty(Cache.Entry.class.getCanonicalName(), Cache.Entry.class.getName());
     System.setProperty(CacheManager.class.getName(), CacheManager.class.getName());
