@@ -21,6 +21,9 @@ public final class ByteOutput {
 
   private static final int MAX_ASCII = 0x7F;
 
+  /** Beyond this length, the JDK's encoder beats a loop over {@code charAt}, despite its copy. */
+  private static final int MAX_SHORT_TEXT = 64;
+
   /** Some JVMs cannot allocate larger arrays. */
   private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 
@@ -241,7 +244,7 @@ public final class ByteOutput {
   public void writeText(@Nullable String text) {
     if (text == null) {
       writeByte(0);
-    } else if (!tryWriteAscii(text)) {
+    } else if (!tryWriteShortAscii(text)) {
       writeArray(text.getBytes(StandardCharsets.UTF_8));
     }
   }
@@ -256,14 +259,24 @@ public final class ByteOutput {
   public void writeExactText(@Nullable String text) {
     if (text == null) {
       writeByte(0);
-    } else if (!tryWriteAscii(text)) {
-      writeArray(keepsUnpairedSurrogates ? Wtf8.encode(text) : toUtf8(text));
+    } else if (!tryWriteShortAscii(text)) {
+      byte[] utf8 = Utf8.tryEncode(text);
+      if (utf8 == null && !keepsUnpairedSurrogates) {
+        throw new CodecException(
+            "a string has half of a surrogate pair at index "
+                + Utf8.indexOfUnpairedSurrogate(text)
+                + ", which UTF-8 cannot encode; cut strings between code points");
+      }
+      writeArray(utf8 == null ? Wtf8.encode(text) : utf8);
     }
   }
 
   @SuppressWarnings("deprecation") // No other method copies a string into an existing byte array.
-  private boolean tryWriteAscii(String text) {
+  private boolean tryWriteShortAscii(String text) {
     int length = text.length();
+    if (length > MAX_SHORT_TEXT) {
+      return false;
+    }
     int bits = 0;
     for (int i = 0; i < length; i++) {
       bits |= text.charAt(i);
@@ -276,20 +289,6 @@ public final class ByteOutput {
     text.getBytes(0, length, bytes, position);
     position += length;
     return true;
-  }
-
-  private static byte[] toUtf8(String text) {
-    for (int index = 0; index < text.length(); ) {
-      int codePoint = text.codePointAt(index);
-      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-        throw new CodecException(
-            "a string has half of a surrogate pair at index "
-                + index
-                + ", which UTF-8 cannot encode; cut strings between code points");
-      }
-      index += Character.charCount(codePoint);
-    }
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /**

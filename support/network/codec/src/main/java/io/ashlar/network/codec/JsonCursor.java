@@ -18,7 +18,7 @@ final class JsonCursor implements ValueCursor {
   private Token token;
 
   JsonCursor(ByteInput in) {
-    tokens = new JsonTokens(JsonTokens.withoutTrailingBytes(in));
+    tokens = new JsonTokens(in);
     token = tokens.next();
   }
 
