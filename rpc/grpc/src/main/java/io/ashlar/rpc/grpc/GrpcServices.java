@@ -12,6 +12,7 @@ import io.ashlar.rpc.server.ServedCall;
 import io.ashlar.rpc.server.ServedMethod;
 import io.ashlar.rpc.server.ServerEngine;
 import io.grpc.BindableService;
+import io.grpc.Drainable;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerInterceptors;
@@ -26,6 +27,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -43,10 +45,25 @@ final class GrpcServices {
    */
   private static final BytesMarshaller STANDARD_REQUEST_MARSHALLER = new BytesMarshaller(2 << 10);
 
+  /** Without {@code drainTo}, gRPC would copy each message through a new buffer of 8 KiB. */
+  private static final class MessageStream extends ByteArrayInputStream implements Drainable {
+    MessageStream(ByteInput bytes) {
+      super(bytes.array(), bytes.position(), bytes.remaining());
+    }
+
+    @Override
+    public int drainTo(OutputStream out) throws IOException {
+      int length = available();
+      out.write(buf, pos, length);
+      pos = count;
+      return length;
+    }
+  }
+
   private record BytesMarshaller(int maxBytes) implements MethodDescriptor.Marshaller<ByteInput> {
     @Override
     public InputStream stream(ByteInput bytes) {
-      return new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining());
+      return new MessageStream(bytes);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,18 +53,28 @@ final class MessageReader {
   }
 
   private @Nullable Object read(TypeModel model, WireMessage message, FieldDescriptor field) {
-    if (model instanceof TypeModel.Adapter adapter) {
-      return adapter.fromSubstitute(read(adapter.substitute(), message, field));
-    } else if (!field.isRepeated()) {
-      return isMissing(message, field) ? null : readSingular(model, message, field);
-    } else if (model instanceof TypeModel.Sequence sequence) {
-      List<@Nullable Object> elements = new ArrayList<>();
-      message
-          .all(field)
-          .forEach(each -> elements.add(element(sequence.element(), message, field, each)));
-      return sequence.fromElements(elements);
+    return switch (model) {
+      case TypeModel.Adapter adapter ->
+          adapter.fromSubstitute(read(adapter.substitute(), message, field));
+      case TypeModel.Sequence sequence when field.isRepeated() ->
+          sequence(sequence, message, field);
+      case TypeModel.Mapping mapping when field.isRepeated() -> map(mapping, message, field);
+      case TypeModel.Sequence _,
+          TypeModel.Mapping _,
+          TypeModel.Struct _,
+          TypeModel.Union _,
+          TypeModel.Enumeration _,
+          TypeModel.Scalar _ ->
+          isMissing(message, field) ? null : readSingular(model, message, field);
+    };
+  }
+
+  private Object sequence(TypeModel.Sequence sequence, WireMessage message, FieldDescriptor field) {
+    List<@Nullable Object> elements = new ArrayList<>();
+    for (Object each : message.all(field)) {
+      elements.add(element(sequence.element(), message, field, each));
     }
-    return map((TypeModel.Mapping) model, message, field);
+    return sequence.fromElements(elements);
   }
 
   /** Reads a map. A missing key or value is read as its zero value, which Protobuf may omit. */
@@ -87,25 +98,34 @@ final class MessageReader {
 
   private @Nullable Object element(
       TypeModel model, WireMessage owner, FieldDescriptor field, Object value) {
-    if (ProtoTypes.isWrappedAsElement(model)) {
-      return field(model, owner.nested(field, value), ProtoTypes.VALUE);
-    } else if (model instanceof TypeModel.Adapter adapter) {
-      return adapter.fromSubstitute(element(adapter.substitute(), owner, field, value));
-    } else if (model instanceof TypeModel.Struct struct) {
-      return struct(struct, owner.nested(field, value));
-    } else if (model instanceof TypeModel.Union union) {
-      return union(union, owner.nested(field, value));
-    }
+    return switch (model) {
+      case TypeModel.Adapter adapter when !ProtoTypes.isWrappedAsElement(adapter) ->
+          adapter.fromSubstitute(element(adapter.substitute(), owner, field, value));
+      case TypeModel.Adapter _, TypeModel.Sequence _, TypeModel.Mapping _ ->
+          field(model, owner.nested(field, value), ProtoTypes.VALUE);
+      case TypeModel.Struct struct -> struct(struct, owner.nested(field, value));
+      case TypeModel.Union union -> union(union, owner.nested(field, value));
+      case TypeModel.Enumeration enumeration ->
+          namingField(
+              field,
+              () -> enumeration.constant(constantName(field, Math.toIntExact((Long) value))));
+      case TypeModel.Scalar scalar -> namingField(field, () -> scalar(scalar, owner, field, value));
+    };
+  }
+
+  private static Object scalar(
+      TypeModel.Scalar scalar, WireMessage owner, FieldDescriptor field, Object value) {
+    return switch (field.getJavaType()) {
+      case BYTE_STRING -> ((ByteString) value).toByteArray();
+      case MESSAGE -> time(scalar.type(), owner.nested(field, value));
+      default -> scalar.type().isInstance(value) ? value : scalar.fromText(value.toString());
+    };
+  }
+
+  /** Runs a conversion, and adds the name of the field to its failure. */
+  private static Object namingField(FieldDescriptor field, Supplier<Object> conversion) {
     try {
-      if (model instanceof TypeModel.Enumeration enumeration) {
-        return enumeration.constant(constantName(field, Math.toIntExact((Long) value)));
-      }
-      TypeModel.Scalar scalar = (TypeModel.Scalar) model;
-      return switch (field.getJavaType()) {
-        case BYTE_STRING -> ((ByteString) value).toByteArray();
-        case MESSAGE -> time(scalar.type(), owner.nested(field, value));
-        default -> scalar.type().isInstance(value) ? value : scalar.fromText(value.toString());
-      };
+      return conversion.get();
     } catch (CodecException | DateTimeException | ArithmeticException e) {
       throw new CodecException(field.getFullName() + ": " + e.getMessage(), e);
     }

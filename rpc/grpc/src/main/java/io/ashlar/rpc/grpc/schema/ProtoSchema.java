@@ -101,11 +101,11 @@ public final class ProtoSchema {
     }
     Descriptor type = descriptorOf(method).getOutputType();
     TypeModel model = codec.model(method.result());
+    MessageWriter writer = new MessageWriter(model, type);
     return new Format<>() {
       @Override
       public void write(@Nullable Object value, ByteOutput out) {
-        byte[] bytes = new MessageWriter(0).topLevel(model, value, type).toByteArray();
-        out.writeBytes(bytes, 0, bytes.length);
+        writer.write(value, out);
       }
 
       @Override
