@@ -106,6 +106,24 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-rpc-grpc</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- Only its balancer for Spring Cloud is measured, which needs nothing of Spring Boot. -->
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-raft-map</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -252,6 +270,10 @@
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>

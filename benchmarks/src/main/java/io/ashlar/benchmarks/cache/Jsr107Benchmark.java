@@ -21,11 +21,12 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.ThreadParams;
 
 /**
  * The same calls of JSR-107 on each provider. Entries are stored by reference, and never expire.
  */
-@State(Scope.Thread)
+@State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 4, time = 1)
@@ -46,9 +47,19 @@ public class Jsr107Benchmark {
   @Param({"ashlar-jcache", "caffeine-jcache", "cache2k-jcache"})
   public String library;
 
-  private final ZipfRequests requests = new ZipfRequests(KEYS, 0);
   private CacheManager manager;
   private Cache<Long, Long> cache;
+
+  /** The keys that one thread requests. */
+  @State(Scope.Thread)
+  public static class Requests {
+    ZipfRequests keys;
+
+    @Setup
+    public void sample(ThreadParams thread) {
+      keys = new ZipfRequests(KEYS, thread.getThreadIndex());
+    }
+  }
 
   @Setup
   public void fill() {
@@ -64,8 +75,27 @@ public class Jsr107Benchmark {
   }
 
   @Benchmark
-  public Long hit() {
-    return cache.get(requests.next());
+  public Long hit(Requests requests) {
+    return cache.get(requests.keys.next());
+  }
+
+  /** Replaces a value, which keeps the entry's lifetime. */
+  @Benchmark
+  public void put(Requests requests) {
+    Long key = requests.keys.next();
+    cache.put(key, key);
+  }
+
+  /** Reads and replaces a value in an entry processor. */
+  @Benchmark
+  public Long invoke(Requests requests) {
+    return cache.invoke(
+        requests.keys.next(),
+        (entry, _) -> {
+          Long old = entry.getValue();
+          entry.setValue(entry.getKey());
+          return old;
+        });
   }
 
   /** Returns the sum of all values. */

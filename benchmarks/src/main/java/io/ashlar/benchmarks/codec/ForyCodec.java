@@ -13,7 +13,12 @@ final class ForyCodec implements ValueCodec {
     LoggerFactory.disableLogging();
     fory = Fory.builder().withLanguage(Language.JAVA).build();
     for (Class<?> type :
-        List.of(Sample.Attachment.class, Sample.Order.class, Sample.Line.class, Customer.class)) {
+        List.of(
+            Sample.Attachment.class,
+            Sample.Order.class,
+            Sample.Line.class,
+            Sample.Customers.class,
+            Customer.class)) {
       fory.register(type);
     }
   }

@@ -1,9 +1,8 @@
 package io.ashlar.benchmarks.codec;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import java.io.IOException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 
 /** JSON, with Jackson's default mapping. */
 final class JacksonJsonCodec implements MeasuredCodec<Schema> {
@@ -17,12 +16,12 @@ final class JacksonJsonCodec implements MeasuredCodec<Schema> {
   }
 
   @Override
-  public byte[] encode(Schema message) throws IOException {
+  public byte[] encode(Schema message) {
     return writer.writeValueAsBytes(message);
   }
 
   @Override
-  public Schema decode(byte[] bytes) throws IOException {
+  public Schema decode(byte[] bytes) {
     return reader.readValue(bytes);
   }
 }

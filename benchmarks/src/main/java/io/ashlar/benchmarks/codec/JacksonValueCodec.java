@@ -1,9 +1,8 @@
 package io.ashlar.benchmarks.codec;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import java.io.IOException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 
 /** Jackson's data binding, with a reader and a writer that are bound to the class. */
 final class JacksonValueCodec implements ValueCodec {
@@ -17,12 +16,12 @@ final class JacksonValueCodec implements ValueCodec {
   }
 
   @Override
-  public byte[] encode(Object value) throws IOException {
+  public byte[] encode(Object value) {
     return writer.writeValueAsBytes(value);
   }
 
   @Override
-  public Object decode(byte[] bytes) throws IOException {
+  public Object decode(byte[] bytes) {
     return reader.readValue(bytes);
   }
 }

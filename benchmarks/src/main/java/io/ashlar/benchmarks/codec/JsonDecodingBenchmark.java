@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Decodes a record of six fields from JSON, with {@code JsonCodec} and with Jackson's own binding.
- * Both use Jackson's parser. Only {@code JsonCodec} rejects duplicate members and trailing tokens.
- * Unlike Jackson's binding, it does not share a table of field names between its parsers.
+ * Both use Jackson's parser. Only {@code JsonCodec} rejects duplicate members. Unlike Jackson's
+ * binding, it does not share a table of field names between its parsers.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.codec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 
 /** The values of {@link EncodingBenchmark}. */
 public enum Sample {
@@ -15,7 +16,9 @@ public enum Sample {
   /** A record with a list of 100 beans of five fields. */
   BEANS,
   /** A record of six fields. */
-  RECORD;
+  RECORD,
+  /** A record with a list of 1,000 such records. */
+  RECORDS;
 
   /** A named file. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -23,6 +26,9 @@ public enum Sample {
 
   /** The lines of an order. */
   public record Order(List<Line> lines) {}
+
+  /** A page of a query's result. */
+  public record Customers(List<Customer> customers) {}
 
   /** A bean. Its fields are public, so that Jackson needs no getters. */
   public static final class Line {
@@ -51,6 +57,9 @@ public enum Sample {
       }
       case BEANS -> new Order(lines(random));
       case RECORD -> Customer.of(54_321);
+      case RECORDS ->
+          new Customers(
+              new ArrayList<>(LongStream.range(0, 1_000).mapToObj(Customer::of).toList()));
     };
   }
 

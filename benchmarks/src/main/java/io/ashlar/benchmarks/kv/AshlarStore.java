@@ -1,13 +1,16 @@
 package io.ashlar.benchmarks.kv;
 
 import io.ashlar.benchmarks.remote.Polling;
+import io.ashlar.benchmarks.storage.TemporaryFolder;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvClient;
 import io.ashlar.kv.KvNode;
+import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.network.Cluster;
 import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +24,37 @@ final class AshlarStore implements ReplicatedStore {
   /** Many JVMs start slowly when they share a few cores. */
   private static final Duration STARTUP_WAIT = Duration.ofMinutes(2);
 
+  private final boolean isOnDisk;
+
+  private AshlarStore(boolean isOnDisk) {
+    this.isOnDisk = isOnDisk;
+  }
+
+  static ReplicatedStore inMemory() {
+    return new AshlarStore(/* isOnDisk= */ false);
+  }
+
+  /** By default, a write returns when two replicas have forced it to their disks. */
+  static ReplicatedStore onDisk() {
+    return new AshlarStore(/* isOnDisk= */ true);
+  }
+
   @Override
-  public Closeable serve(int index, List<Integer> ports) {
+  public Closeable serve(int index, List<Integer> ports) throws IOException {
     Cluster cluster = Cluster.of("node" + index, members(ports));
-    KvNode node = KvNode.builder(cluster).startupWait(STARTUP_WAIT).serveClients().build();
-    return node::close;
+    if (!isOnDisk) {
+      return start(KvNode.builder(cluster))::close;
+    }
+    TemporaryFolder folder = new TemporaryFolder();
+    KvNode node = start(KvNode.builder(cluster.withDirectory(folder.path())));
+    return () -> {
+      node.close();
+      folder.close();
+    };
+  }
+
+  private static KvNode start(KvNodeBuilder builder) {
+    return builder.startupWait(STARTUP_WAIT).serveClients().build();
   }
 
   private static KvClient clientOf(List<Integer> ports) {

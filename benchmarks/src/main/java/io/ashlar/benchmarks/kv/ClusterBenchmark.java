@@ -11,8 +11,8 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The base of benchmarks in which a client calls a cluster. Each node is a process of its own, and
- * keeps its data in memory.
+ * The base of benchmarks in which a client calls a cluster. Each node is a process of its own. It
+ * keeps its data in memory, unless the benchmark says otherwise.
  *
  * <p>All processes share the cores of one machine, and there is no network delay, so the results
  * must not be used to size a real cluster. Hazelcast's documentation recommends the {@code --add}

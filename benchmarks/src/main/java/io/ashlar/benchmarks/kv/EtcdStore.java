@@ -2,8 +2,10 @@ package io.ashlar.benchmarks.kv;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.ashlar.benchmarks.remote.Polling;
+import io.ashlar.benchmarks.storage.TemporaryFolder;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -14,22 +16,28 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * etcd without fsync, like the Raft map in memory. It needs the program {@code etcd}. The client
- * builds its few messages from their field numbers, so the build needs no {@code protoc}.
+ * etcd with its default, linearizable reads. The client calls the leader, which saves it a hop. It
+ * needs the program {@code etcd}. The client builds its few messages from their field numbers, so
+ * the build needs no {@code protoc}.
  */
 final class EtcdStore implements ReplicatedStore {
   private static final MethodDescriptor<Empty, Empty> PUT =
       method("KV/Put", MethodDescriptor.MethodType.UNARY);
+  private static final MethodDescriptor<Empty, Empty> RANGE =
+      method("KV/Range", MethodDescriptor.MethodType.UNARY);
+  private static final MethodDescriptor<Empty, Empty> STATUS =
+      method("Maintenance/Status", MethodDescriptor.MethodType.UNARY);
   private static final MethodDescriptor<Empty, Empty> WATCH =
       method("Watch/Watch", MethodDescriptor.MethodType.BIDI_STREAMING);
 
@@ -37,6 +45,32 @@ final class EtcdStore implements ReplicatedStore {
   private static final int WATCH_ID = 2;
   private static final int CREATED = 3;
   private static final int EVENTS = 11;
+
+  // The fields of a StatusResponse, and of its header.
+  private static final int HEADER = 1;
+  private static final int VERSION = 2;
+  private static final int LEADER = 4;
+  private static final int MEMBER_ID = 2;
+
+  // The field of a RangeResponse, and that of its KeyValue.
+  private static final int ENTRIES = 2;
+  private static final int VALUE = 5;
+
+  private final boolean usesFsync;
+
+  private EtcdStore(boolean usesFsync) {
+    this.usesFsync = usesFsync;
+  }
+
+  /** Promises as much as the Raft map in memory. */
+  static ReplicatedStore withoutFsync() {
+    return new EtcdStore(/* usesFsync= */ false);
+  }
+
+  /** etcd's default: a write returns when a majority has forced it to its disks. */
+  static ReplicatedStore withFsync() {
+    return new EtcdStore(/* usesFsync= */ true);
+  }
 
   private static MethodDescriptor<Empty, Empty> method(
       String name, MethodDescriptor.MethodType type) {
@@ -60,7 +94,7 @@ final class EtcdStore implements ReplicatedStore {
   @Override
   public Closeable serve(int index, List<Integer> ports) throws IOException {
     Path shared = Path.of(System.getProperty("java.io.tmpdir"));
-    Path data = Files.createTempDirectory("etcd");
+    TemporaryFolder data = new TemporaryFolder();
     int port = ports.get(index);
     String members =
         ports.stream().map(each -> each + "=" + peerUrl(each)).collect(Collectors.joining(","));
@@ -68,8 +102,8 @@ final class EtcdStore implements ReplicatedStore {
         new ProcessBuilder(
                 "etcd",
                 "--name=" + port,
-                "--data-dir=" + data,
-                "--unsafe-no-fsync",
+                "--data-dir=" + data.path(),
+                "--unsafe-no-fsync=" + !usesFsync,
                 "--listen-client-urls=http://127.0.0.1:" + port,
                 "--advertise-client-urls=http://127.0.0.1:" + port,
                 "--listen-peer-urls=" + peerUrl(port),
@@ -82,11 +116,7 @@ final class EtcdStore implements ReplicatedStore {
     return () -> {
       etcd.destroyForcibly().onExit().join();
       Files.deleteIfExists(shared.resolve("localhost:" + port));
-      try (Stream<Path> files = Files.walk(data)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
+      data.close();
     };
   }
 
@@ -96,42 +126,97 @@ final class EtcdStore implements ReplicatedStore {
 
   @Override
   public Client connect(List<Integer> ports) {
-    throw new UnsupportedOperationException("etcd takes part only in watches");
+    throw new UnsupportedOperationException("this adapter has only reads, writes and watches");
   }
 
   @Override
   public Registers connectToRegisters(List<Integer> ports) {
-    throw new UnsupportedOperationException("etcd takes part only in watches");
+    throw new UnsupportedOperationException("this adapter has only reads, writes and watches");
+  }
+
+  @Override
+  public Entries connectToEntries(List<Integer> ports) {
+    return connectToLeader(ports);
   }
 
   @Override
   public WatchedMap connectToWatchedMap(List<Integer> ports) {
-    EtcdClient client = new EtcdClient(ports.get(0));
-    Polling.await("etcd", client::tryPut);
-    return client;
+    return connectToLeader(ports);
+  }
+
+  private static EtcdClient connectToLeader(List<Integer> ports) {
+    Polling.await(
+        "a leader of etcd", () -> ports.stream().anyMatch(port -> statusIfLeader(port) != null));
+    for (int port : ports) {
+      UnknownFieldSet status = statusIfLeader(port);
+      if (status != null) {
+        System.out.println("# etcd " + bytesOf(status, VERSION).toStringUtf8());
+        return new EtcdClient(port);
+      }
+    }
+    throw new IllegalStateException("etcd has lost its leader");
+  }
+
+  /** Returns the StatusResponse of a member, or null if it is not the leader. */
+  private static @Nullable UnknownFieldSet statusIfLeader(int port) {
+    ManagedChannel channel = channelTo(port);
+    try {
+      CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS);
+      UnknownFieldSet status =
+          ClientCalls.blockingUnaryCall(channel, STATUS, options, message()).getUnknownFields();
+      List<Long> self = nested(status, HEADER).getField(MEMBER_ID).getVarintList();
+      return status.getField(LEADER).getVarintList().equals(self) ? status : null;
+    } catch (StatusRuntimeException stillStarting) {
+      return null;
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static ManagedChannel channelTo(int port) {
+    return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+  }
+
+  private static ByteString bytesOf(UnknownFieldSet message, int field) {
+    return message.getField(field).getLengthDelimitedList().getFirst();
+  }
+
+  private static UnknownFieldSet nested(UnknownFieldSet message, int field) {
+    try {
+      return UnknownFieldSet.parseFrom(bytesOf(message, field));
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** All watches share one stream, as in etcd's own client. Their ids count from zero. */
-  private static final class EtcdClient implements WatchedMap, StreamObserver<Empty> {
+  private static final class EtcdClient implements Entries, WatchedMap, StreamObserver<Empty> {
     private final ManagedChannel channel;
     private final StreamObserver<Empty> watches;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Boolean> created = new CompletableFuture<>();
 
     EtcdClient(int port) {
-      channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+      channel = channelTo(port);
       watches =
           ClientCalls.asyncBidiStreamingCall(
               channel.newCall(WATCH, CallOptions.DEFAULT.withWaitForReady()), this);
     }
 
-    boolean tryPut() {
-      try {
-        put("ready", new byte[1]);
-        return true;
-      } catch (StatusRuntimeException stillStarting) {
-        return false;
-      }
+    @Override
+    public byte @Nullable [] get(long key) {
+      Empty request = message(ByteString.copyFromUtf8(Long.toString(key)));
+      UnknownFieldSet response =
+          ClientCalls.blockingUnaryCall(channel, RANGE, CallOptions.DEFAULT, request)
+              .getUnknownFields();
+      return response.hasField(ENTRIES)
+          ? bytesOf(nested(response, ENTRIES), VALUE).toByteArray()
+          : null;
+    }
+
+    @Override
+    public void put(long key, byte[] value) {
+      put(Long.toString(key), value);
     }
 
     @Override

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A store that keeps three replicas of each entry in memory. */
+/** A store that keeps three replicas of each entry: in memory, unless its name says otherwise. */
 interface ReplicatedStore {
   static ReplicatedStore of(String library) {
     return switch (library) {
-      case "ashlar" -> new AshlarStore();
+      case "ashlar" -> AshlarStore.inMemory();
+      case "ashlar-disk" -> AshlarStore.onDisk();
       case "hazelcast" -> new HazelcastStore();
-      case "etcd" -> new EtcdStore();
+      case "etcd" -> EtcdStore.withoutFsync();
+      case "etcd-disk" -> EtcdStore.withFsync();
       case "raft" -> new RaftMapStore();
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
@@ -24,6 +26,11 @@ interface ReplicatedStore {
 
   /** Returns a client that holds no data, once all nodes have joined the cluster. */
   Client connect(List<Integer> ports);
+
+  /** Returns a client for single reads and writes, which a library may offer without the rest. */
+  default Entries connectToEntries(List<Integer> ports) {
+    return connect(ports);
+  }
 
   /** Returns a client of a map with compare-and-set, once all nodes have joined the cluster. */
   Registers connectToRegisters(List<Integer> ports);
@@ -53,20 +60,19 @@ interface ReplicatedStore {
   }
 
   /** Values that are replaced conditionally. Thread-safe. */
-  interface Registers extends Closeable {
-    byte @Nullable [] get(long key);
-
-    void put(long key, byte[] value);
-
+  interface Registers extends Entries {
     boolean compareAndSet(long key, byte[] expected, byte[] value);
   }
 
-  /** A client of a plain map. Writes do not return the previous value. */
-  interface Client extends Closeable {
+  /** The blocking reads and writes of a map. Writes do not return the previous value. */
+  interface Entries extends Closeable {
     byte @Nullable [] get(long key);
 
     void put(long key, byte[] value);
+  }
 
+  /** A client of a plain map. */
+  interface Client extends Entries {
     CompletionStage<byte @Nullable []> getAsync(long key);
 
     CompletionStage<?> putAsync(long key, byte[] value);

@@ -18,7 +18,16 @@ interface MeasuredBalancer {
   static MeasuredBalancer roundRobin(String library, int endpoints) {
     return switch (library) {
       case "ashlar" -> AshlarBalancers.roundRobin(endpoints);
-      case "spring" -> new SpringBalancer(endpoints);
+      case "spring" -> SpringBalancer.roundRobin(SpringBalancer.instances(endpoints));
+      default -> throw new IllegalArgumentException("unknown library: " + library);
+    };
+  }
+
+  /** Returns a balancer of Spring Cloud for endpoints with the weights 99 and 100. */
+  static MeasuredBalancer weighted(String library, int endpoints) {
+    return switch (library) {
+      case "ashlar-spring" -> SpringBalancer.ofStarter(SpringBalancer.weightedInstances(endpoints));
+      case "spring" -> SpringBalancer.roundRobin(SpringBalancer.weightedInstances(endpoints));
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
   }

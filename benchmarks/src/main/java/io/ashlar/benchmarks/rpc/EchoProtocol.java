@@ -14,7 +14,8 @@ interface EchoProtocol {
     return switch (library) {
       case "ashlar" -> new AshlarEcho();
       case "dubbo" -> new DubboEcho();
-      case "grpc" -> new GrpcEcho();
+      case "grpc" -> GrpcEcho.withDefaults();
+      case "grpc-direct" -> GrpcEcho.withDirectExecutor();
       case "http" -> new HttpEcho();
       case "tcp" -> new TcpEcho();
       default -> throw new IllegalArgumentException("unknown library: " + library);

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * gRPC-Java with its defaults: Protobuf, the native transport, BoringSSL and a pool of handlers. It
  * makes the same calls as a generated stub, so the build needs no {@code protoc}.
+ *
+ * <p>Its direct variant runs handlers and callbacks on the event loop. That is gRPC's fastest
+ * setting, but is only safe for code that never blocks.
  */
 final class GrpcEcho implements StreamingProtocol {
   private static final MethodDescriptor<BytesValue, BytesValue> ECHO =
@@ -51,6 +54,20 @@ final class GrpcEcho implements StreamingProtocol {
           .setFullMethodName("EchoService/repeat")
           .build();
 
+  private final boolean isDirect;
+
+  private GrpcEcho(boolean isDirect) {
+    this.isDirect = isDirect;
+  }
+
+  static EchoProtocol withDefaults() {
+    return new GrpcEcho(/* isDirect= */ false);
+  }
+
+  static EchoProtocol withDirectExecutor() {
+    return new GrpcEcho(/* isDirect= */ true);
+  }
+
   @Override
   public Closeable serve(int port, @Nullable Identity identity) throws IOException {
     ServerServiceDefinition service =
@@ -58,12 +75,11 @@ final class GrpcEcho implements StreamingProtocol {
             .addMethod(ECHO, ServerCalls.asyncUnaryCall(GrpcEcho::echo))
             .addMethod(REPEAT, ServerCalls.asyncServerStreamingCall(GrpcEcho::repeat))
             .build();
-    Server server =
+    NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(HOST, port), serverCredentials(identity))
-            .addService(service)
-            .build()
-            .start();
+            .addService(service);
+    Server server = (isDirect ? builder.directExecutor() : builder).build().start();
     return server::shutdownNow;
   }
 
@@ -119,9 +135,9 @@ final class GrpcEcho implements StreamingProtocol {
   @Override
   public StreamingClient connect(int port, byte[] payload, @Nullable Identity identity)
       throws IOException {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(HOST.getHostAddress(), port, clientCredentials(identity))
-            .build();
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(HOST.getHostAddress(), port, clientCredentials(identity));
+    ManagedChannel channel = (isDirect ? builder.directExecutor() : builder).build();
     BytesValue request = BytesValue.of(ByteString.copyFrom(payload));
     return new StreamingClient() {
       @Override

@@ -32,7 +32,7 @@ import org.openjdk.jmh.annotations.Warmup;
     jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class RpcThroughputBenchmark {
-  @Param({"ashlar", "grpc", "http"})
+  @Param({"ashlar", "grpc", "grpc-direct", "http"})
   public String library;
 
   /** Requests and responses of 32 bytes. */

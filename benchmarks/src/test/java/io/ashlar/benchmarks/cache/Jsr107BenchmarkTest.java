@@ -13,8 +13,13 @@ class Jsr107BenchmarkTest {
     Jsr107Benchmark benchmark = new Jsr107Benchmark();
     benchmark.library = library;
     benchmark.fill();
+    Jsr107Benchmark.Requests requests = new Jsr107Benchmark.Requests();
+    requests.keys = new ZipfRequests(Jsr107Benchmark.KEYS, 0);
     try {
-      assertThat(Stream.generate(benchmark::hit).limit(1_000)).doesNotContainNull();
+      benchmark.put(requests);
+      assertThat(Stream.generate(() -> benchmark.hit(requests)).limit(1_000)).doesNotContainNull();
+      assertThat(Stream.generate(() -> benchmark.invoke(requests)).limit(1_000))
+          .doesNotContainNull();
       assertThat(benchmark.iterate())
           .isEqualTo(
               Stream.of(ZipfRequests.boxes(Jsr107Benchmark.KEYS)).mapToLong(key -> key).sum());

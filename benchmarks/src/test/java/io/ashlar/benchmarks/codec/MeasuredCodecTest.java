@@ -45,4 +45,13 @@ class MeasuredCodecTest {
       assertThat(decoded).isNotSameAs(value).usingRecursiveComparison().isEqualTo(value);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "kryo", "fory"})
+  void everyLibraryRestoresEveryScript(String library) throws IOException {
+    ValueCodec codec = ValueCodec.of(library, String.class);
+    for (TextEncodingBenchmark.Script script : TextEncodingBenchmark.Script.values()) {
+      assertThat(codec.decode(codec.encode(script.text))).isEqualTo(script.text);
+    }
+  }
 }

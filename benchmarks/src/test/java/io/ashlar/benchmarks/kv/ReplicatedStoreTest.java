@@ -61,11 +61,7 @@ class ReplicatedStoreTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "etcd"})
   void everyWatchSeesOnlyItsPrefix(String library) throws IOException {
-    assumeTrue(
-        library.equals("raft")
-            || Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(folder -> new File(folder, "etcd").canExecute()),
-        "install the package etcd-server");
+    assumeInstalled(library);
     ReplicatedStore store = ReplicatedStore.of(library);
     List<Integer> ports = List.of(FreePorts.next());
     List<String> changes = new CopyOnWriteArrayList<>();
@@ -80,6 +76,30 @@ class ReplicatedStoreTest {
 
       await().until(() -> changes.equals(List.of("busy", "busy")));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar-disk", "etcd-disk"})
+  void everyStoreOnDiskReadsWhatWasWritten(String library) throws IOException {
+    assumeInstalled(library);
+    ReplicatedStore store = ReplicatedStore.of(library);
+    List<Integer> ports = List.of(FreePorts.next());
+    Closeable node = store.serve(0, ports);
+    try (node;
+        ReplicatedStore.Entries entries = store.connectToEntries(ports)) {
+      entries.put(1, new byte[] {10});
+
+      assertThat(entries.get(1)).containsExactly(10);
+      assertThat(entries.get(2)).isNull();
+    }
+  }
+
+  private static void assumeInstalled(String library) {
+    assumeTrue(
+        !library.startsWith("etcd")
+            || Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> new File(folder, "etcd").canExecute()),
+        "install the package etcd-server");
   }
 
   private static void requireWholeBucketCalls(ReplicatedStore.Client client) {

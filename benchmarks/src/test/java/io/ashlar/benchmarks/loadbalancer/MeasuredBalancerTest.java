@@ -29,4 +29,12 @@ class MeasuredBalancerTest {
     assertThat(Stream.generate(balancer::choose).limit(10_000).distinct().count())
         .isBetween(50L, 100L);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar-spring", "spring"})
+  void weightedChoicesReachAllEndpoints(String library) {
+    MeasuredBalancer balancer = MeasuredBalancer.weighted(library, 5);
+
+    assertThat(Stream.generate(balancer::choose).limit(2_000).distinct()).hasSize(5);
+  }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("server")
 class EchoProtocolTest {
   @ParameterizedTest
-  @ValueSource(strings = {"ashlar", "grpc", "http", "tcp"})
+  @ValueSource(strings = {"ashlar", "grpc", "grpc-direct", "http", "tcp"})
   void everyLibraryReturnsThePayload(String library) throws IOException {
     byte[] payload = new byte[64 << 10];
     new Random(1).nextBytes(payload);

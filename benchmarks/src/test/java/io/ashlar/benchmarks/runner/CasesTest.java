@@ -19,7 +19,8 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /** The list of cases, the class paths, the benchmarks and the published pages must agree. */
 class CasesTest {
   /** Only ./bench can run these libraries, so they must not be default values of a parameter. */
-  private static final List<String> NOT_IN_THE_JAR = List.of("dubbo", "etcd", "jraft", "kafka");
+  private static final List<String> NOT_IN_THE_JAR =
+      List.of("dubbo", "etcd", "etcd-disk", "jraft", "kafka");
 
   static List<BenchmarkCase> cases() throws IOException {
     return BenchmarkCase.readAll(Path.of("cases.txt"));
