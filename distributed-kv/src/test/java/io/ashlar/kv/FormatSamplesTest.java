@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.ashlar.conventions.FormatSample;
+import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.topology.BucketDefinition;
+import io.ashlar.kv.topology.Request;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.codec.Default;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -30,6 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
 class FormatSamplesTest {
   private static final String BUCKETS = "buckets-cb6c7eed1.zip";
+  private static final String LIFTED = "lifted-0214a2c48.zip";
+  private static final Request LIFT = new Request.LiftTimeToLive(7);
   private static final Instant WRITTEN = Instant.parse("2026-01-01T00:00:00Z");
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(3_600_123);
   private static final Instant EXPIRY = WRITTEN.plus(TIME_TO_LIVE);
@@ -187,6 +191,42 @@ class FormatSamplesTest {
           .isInstanceOf(KvException.class)
           .hasMessageContaining("has a time to live");
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOPPED_NODE", "BACKUP"})
+  void liftedBucketAcceptsAValueWithoutAnExpiryAndProtectsANewField(Source source)
+      throws Exception {
+    FormatSample.extract(LIFTED, directory, this::recordLiftedBucket);
+
+    try (KvNode node = startFrom(source)) {
+      Bucket<String, FirstUser> users = node.bucket("users", String.class, FirstUser.class);
+
+      users.put("default", new FirstUser("Ada", 37));
+      assertThat(users.expiresAt("default")).isEmpty();
+      assertThatThrownBy(() -> users.put("other", new FirstUser("Bob", 42)))
+          .isInstanceOf(KvException.class)
+          .hasMessageContaining("erase city");
+    }
+  }
+
+  @Test
+  void requestToLiftATimeToLiveKeepsItsBytes() throws Exception {
+    FormatSample.extract(LIFTED, directory, this::recordLiftedBucket);
+
+    assertThat(directory.resolve("request")).hasBinaryContent(Fields.encode(LIFT::write));
+  }
+
+  private void recordLiftedBucket() throws Exception {
+    try (KvNode node = start(cluster("stopped").withBootstrap())) {
+      Bucket<String, SecondUser> users =
+          node.bucket("users", String.class, SecondUser.class, SYNC.withTimeToLive(TIME_TO_LIVE));
+      users.put("default", new SecondUser(36, "Ada", "unknown"));
+      users.put("other", new SecondUser(41, "Bob", "Oslo"));
+      node.liftTimeToLive("users");
+      node.backup(directory.resolve("backup"));
+    }
+    Files.write(directory.resolve("request"), Fields.encode(LIFT::write));
   }
 
   private KvNode open(Source source) throws Exception {

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
 class FormatSamplesTest {
   private static final String TYPED = "typed-cb6c7eed1.zip";
+  private static final String DEFAULTS = "defaults-0214a2c48.zip";
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
   /** The types with which the application wrote the sample. */
@@ -94,6 +95,8 @@ class FormatSamplesTest {
       Set<String> withComparator,
       Collection<Integer> queue,
       Collection<Integer> queueWithComparator) {}
+
+  record Shared(List<String> first, List<String> second, List<String> other) {}
 
   @TempDir Path directory;
 
@@ -174,6 +177,47 @@ class FormatSamplesTest {
     assertThatThrownBy(() -> kinds.withComparator.add("a")).hasMessageContaining("comparator");
     assertThat(kinds.queueWithComparator).containsExactly(2);
     assertThatThrownBy(() -> kinds.queueWithComparator.add(1)).hasMessageContaining("comparator");
+  }
+
+  @Test
+  void earlierTypesStopOnlyAtDataThatDiffersFromItsDefault() throws Exception {
+    FormatSample.extract(DEFAULTS, directory, this::recordDefaults);
+    Ledger<Earlier.Command> ledger = earlierLedger();
+
+    ledger.apply(1, Files.readAllBytes(directory.resolve("EUR")));
+
+    assertThat(ledger.history).containsExactly(new Earlier.Deposit("ann", 250));
+    assertThatThrownBy(() -> ledger.apply(2, Files.readAllBytes(directory.resolve("USD"))))
+        .hasStackTraceContaining("Deposit.currency");
+    assertThatThrownBy(() -> ledger.snapshotter().restore(directory.resolve("audited")))
+        .hasStackTraceContaining("the snapshot uses audits");
+  }
+
+  @Test
+  void restoredStateSharesItsNotedObjects() throws Exception {
+    FormatSample.extract(DEFAULTS, directory, this::recordDefaults);
+    AtomicReference<Shared> state = new AtomicReference<>();
+
+    Snapshotter.ofValue(Shared.class, state::get, state::set).restore(directory.resolve("shared"));
+
+    state.get().first.add("b");
+    assertThat(state).hasValue(new Shared(List.of("a", "b"), List.of("a", "b"), List.of("a")));
+  }
+
+  private void recordDefaults() throws Exception {
+    for (String currency : List.of("EUR", "USD")) {
+      Files.write(
+          directory.resolve(currency),
+          CommandTypes.of(Later.Command.class, Integer.class)
+              .encodeCommand(new Later.Deposit(250, currency, "ann")));
+    }
+    Snapshotter.ofValue(Later.State.class, () -> new Later.State(1, List.of()), _ -> {})
+        .snapshot(Files.createDirectory(directory.resolve("audited")))
+        .write();
+    List<String> list = new ArrayList<>(List.of("a"));
+    Snapshotter.ofValue(Shared.class, () -> new Shared(list, list, new ArrayList<>(list)), _ -> {})
+        .snapshot(Files.createDirectory(directory.resolve("shared")))
+        .write();
   }
 
   private List<Later.Command> historyOf(String folder) {

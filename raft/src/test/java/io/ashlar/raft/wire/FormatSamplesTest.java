@@ -65,6 +65,26 @@ class FormatSamplesTest {
     assertThat(reply.bytes()).containsExactly(1);
   }
 
+  @Test
+  void repeatedHandshakeEndsWithTheDescriptionOfTheCommands() throws Exception {
+    ByteBuffer description = ByteBuffer.wrap(new byte[] {1, 2, 3});
+    Handshake handshake =
+        new Handshake(
+            new Progress(7, 2, List.of(5L), 3, 9),
+            ObservedProgress.NONE,
+            "host:1",
+            1,
+            List.of("alpha"),
+            4,
+            Cores.voters(2),
+            List.of(8),
+            description);
+
+    Handshake decoded = (Handshake) decodeSample("described-commands-0214a2c48.zip", handshake);
+
+    assertThat(decoded.commands()).isEqualTo(description);
+  }
+
   /** Asserts that a message still has the bytes of its sample, and decodes those. */
   private EngineMessage decodeSample(String name, EngineMessage message) throws Exception {
     Path file = directory.resolve("message");

@@ -8,10 +8,12 @@ import static io.ashlar.storage.log.StorageCodec.recordValues;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.ashlar.conventions.FormatSample;
+import io.ashlar.network.codec.Default;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -32,6 +34,8 @@ class FormatSamplesTest {
   record OrderKey(String customer, long number) {}
 
   record Order(String item, int count) {}
+
+  record NewerOrder(String item, int count, @Default("1") int boxes) {}
 
   @TempDir Path directory;
 
@@ -174,6 +178,28 @@ class FormatSamplesTest {
       Path image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1)).getPath("/store");
       FormatSample.copy(image, Files.createDirectory(directory.resolve("crashed")));
       store.backup(directory.resolve("backup"));
+    }
+  }
+
+  @Test
+  void notedVersionProtectsAFieldThatDiffersFromItsDefault() throws Exception {
+    FormatSample.extract("type-versions-0214a2c48.zip", directory, this::recordVersions);
+
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      var orders = store.tree("orders", strings(), recordValues(Order.class));
+
+      orders.put("default", new Order("tea", 3));
+      assertThatIllegalStateException()
+          .isThrownBy(() -> orders.put("other", new Order("tea", 3)))
+          .withMessageContaining("erase boxes");
+    }
+  }
+
+  private void recordVersions() {
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      var orders = store.tree("orders", strings(), recordValues(NewerOrder.class));
+      orders.put("default", new NewerOrder("tea", 2, 1));
+      orders.put("other", new NewerOrder("tea", 2, 0));
     }
   }
 

@@ -9,10 +9,12 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.ashlar.conventions.FormatSample;
+import io.ashlar.network.codec.Default;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
@@ -68,6 +70,8 @@ class FormatSamplesTest {
   record OrderKey(String customer, long number) {}
 
   record Order(String item, int count) {}
+
+  record NewerOrder(String item, int count, @Default("1") int boxes) {}
 
   @TempDir Path directory;
 
@@ -263,6 +267,28 @@ class FormatSamplesTest {
         .deleteRange(bytes(place + "range 2"), bytes(place + "range 4"))
         .merge(bytes(place + "merged"), bytes("+1"))
         .merge(bytes(place + "merged"), bytes("+2"));
+  }
+
+  @Test
+  void notedVersionProtectsAFieldThatDiffersFromItsDefault() throws Exception {
+    FormatSample.extract("type-versions-0214a2c48.zip", directory, this::recordVersions);
+
+    try (LsmStore store = LsmStore.open(directory)) {
+      var orders = store.typed("orders", strings(), recordValues(Order.class));
+
+      orders.put("default", new Order("tea", 3));
+      assertThatIllegalStateException()
+          .isThrownBy(() -> orders.put("other", new Order("tea", 3)))
+          .withMessageContaining("erase boxes");
+    }
+  }
+
+  private void recordVersions() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      var orders = store.typed("orders", strings(), recordValues(NewerOrder.class));
+      orders.put("default", new NewerOrder("tea", 2, 1));
+      orders.put("other", new NewerOrder("tea", 2, 0));
+    }
   }
 
   private void recordNotes() {

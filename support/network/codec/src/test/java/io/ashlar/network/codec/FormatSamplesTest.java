@@ -3,6 +3,7 @@ package io.ashlar.network.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.FormatSample;
+import io.ashlar.network.bytes.ByteInput;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -27,6 +28,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads data that an earlier build has written; see {@code docs/compatibility.md}. */
 class FormatSamplesTest {
@@ -150,6 +152,46 @@ class FormatSamplesTest {
         .usingRecursiveComparison()
         .withComparatorForType(Double::compare, Double.class)
         .isEqualTo(new Reordered(VALUE.structures, 7, VALUE.scalars));
+  }
+
+  record Payment(long cents, @Default("1") int count) {}
+
+  record EarlierPayment(long cents) {}
+
+  @Removed("count")
+  record LaterPayment(long cents) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compact", "json"})
+  void descriptionsKeepTheirDefaultsAndRemovedNames(String name) throws Exception {
+    FormatSample.extract("defaults-0214a2c48.zip", directory, this::recordDefaults);
+    byte[] writer = Files.readAllBytes(directory.resolve(name + ".payment"));
+    byte[] later = Files.readAllBytes(directory.resolve(name + ".later"));
+    Format<Payment> format = codec(name).format(Payment.class);
+    byte[] earlier = codec(name).format(EarlierPayment.class).descriptionWithDefaults();
+
+    // kv recognizes a version of a type by these bytes.
+    assertThat(format.descriptionWithDefaults()).isEqualTo(writer);
+    assertThat(lostPart(format, writer, earlier, new Payment(5, 1))).isNull();
+    assertThat(lostPart(format, writer, earlier, new Payment(5, 0))).isEqualTo("count");
+    assertThat(lostPart(format, writer, later, new Payment(5, 0))).isNull();
+  }
+
+  private static String lostPart(
+      Format<Payment> format, byte[] writer, byte[] reader, Payment value) {
+    byte[] bytes = format.encode(value);
+    return LossCheck.of(format, writer, reader).lostPart(new ByteInput(bytes, 0, bytes.length));
+  }
+
+  private void recordDefaults() throws Exception {
+    for (String name : List.of("compact", "json")) {
+      Files.write(
+          directory.resolve(name + ".payment"),
+          codec(name).format(Payment.class).descriptionWithDefaults());
+      Files.write(
+          directory.resolve(name + ".later"),
+          codec(name).format(LaterPayment.class).descriptionWithDefaults());
+    }
   }
 
   private void record() throws Exception {
