@@ -22,8 +22,8 @@ import org.springframework.cloud.client.ServiceInstance;
  * weights. Only its <i>head</i> is compared, which is the shortest beginning that has every server.
  * The weights are the same if the list is as long and the servers have the same metadata.
  *
- * <p>Without weights, Spring's cache returns the same list object until it expires. Such a list is
- * compared in full only once.
+ * <p>Spring's cache returns the same list object until it expires. Such a list is compared in full
+ * only once.
  *
  * <p>Two changes show in neither comparison: a supplier may change its list in place, and a custom
  * weight function may exchange weights for reasons of its own. To find them, each comparison also
@@ -46,9 +46,12 @@ final class InstanceIndex {
   private final Map<String, Server> byId = new HashMap<>();
   private final int headLength;
 
-  // The last two lists that have matched, because a choice may read two.
+  // The last two lists that have matched in full, because a choice may read two.
   private volatile List<ServiceInstance> lastMatch;
   private volatile List<ServiceInstance> earlierMatch = List.of();
+
+  /** The last list of which only the head was compared. If it returns, it comes from a cache. */
+  private volatile List<ServiceInstance> lastHeadMatch = List.of();
 
   /** Null if the next sample begins a new list. A lost update merely repeats a sample. */
   private volatile @Nullable Sample nextSample;
@@ -90,11 +93,14 @@ final class InstanceIndex {
       return false;
     } else if (instances == lastMatch || instances == earlierMatch) {
       return sampleMatches(instances, SAMPLE_SIZE);
-    } else if (!matchesBetween(instances, 0, headLength)) {
-      return false;
-    }
-    boolean isWeighted = headLength < size();
-    if (isWeighted && !(metadataMatches(instances) && sampleMatches(instances, headLength))) {
+    } else if (headLength < size() && instances != lastHeadMatch) {
+      boolean matches =
+          matchesBetween(instances, 0, headLength)
+              && metadataMatches(instances)
+              && sampleMatches(instances, headLength);
+      lastHeadMatch = matches ? instances : List.of();
+      return matches;
+    } else if (!matchesBetween(instances, 0, size())) {
       return false;
     }
     earlierMatch = lastMatch;

@@ -22,6 +22,7 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.loadbalancer.core.NoopServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.WeightedServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
 import org.springframework.cloud.loadbalancer.support.SimpleObjectProvider;
 import reactor.core.publisher.Flux;
 
@@ -83,6 +84,27 @@ class WeightsTest {
 
       light.set(2);
       IntStream.range(0, 20).forEach(_ -> choose(balancer, true));
+
+      assertThat(lightestPort(balancer)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void cachedListWithExchangedWeightsIsNoticedByTheSecondChoice() {
+    AtomicInteger light = new AtomicInteger(1);
+    register(1, _ -> 1);
+    ServiceInstanceListSupplier weighted =
+        new WeightedServiceInstanceListSupplier(
+            ServiceInstanceListSuppliers.from("shop", instances.toArray(ServiceInstance[]::new)),
+            instance -> instance.getPort() == light.get() ? 99 : 100);
+    try (ServiceBalancer balancer = over(registry)) {
+      instances = weighted.get().blockFirst();
+      choose(balancer, true);
+
+      light.set(2);
+      instances = weighted.get().blockFirst();
+      choose(balancer, true);
+      choose(balancer, true);
 
       assertThat(lightestPort(balancer)).isEqualTo(2);
     }
