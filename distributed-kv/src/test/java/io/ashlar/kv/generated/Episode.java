@@ -59,6 +59,9 @@ enum Episode {
   UNDECIDED_WRITES(ConditionalEpisodes::undecidedWrites, MOVE),
   ABANDONED_WRITES(ConditionalEpisodes::abandonedWrites);
 
+  /** In this seed, a rival completes a write whose own proposer has been preempted. */
+  static final long SEED_OF_A_PREEMPTED_WRITE = RIVAL_PROPOSERS.seedIn(16);
+
   /** A power loss keeps nothing that was not synced, so that one attempt finds a missing fsync. */
   private static final NodeDisk STRICT_DISK =
       new NodeDisk() {

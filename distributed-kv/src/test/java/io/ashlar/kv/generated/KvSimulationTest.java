@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link SimulatedCluster}, each {@link Episode} and {@link OptionPairs} with many seeds. */
 @Tag("long")
@@ -96,7 +96,7 @@ class KvSimulationTest {
   void guaranteesHoldOnSlowDisksThatOftenLosePower() {
     sweep(
         SimulatedCluster.checkOnSlowDisks(),
-        SweepPlan.ofProperties(FIRST + 2_000, Tier.select(1, 1, 200)));
+        SweepPlan.ofProperties(FIRST + 2_001, Tier.select(1, 1, 200)));
   }
 
   @Test
@@ -189,16 +189,14 @@ class KvSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      longs = {
-        UpdateStreams.SEED_OF_REPEATED_LOSSES,
-        UpdateStreams.SEED_OF_PASSING_TIMEOUTS,
-        UpdateStreams.SEED_OF_SLOW_FUNCTIONS,
-        UpdateStreams.SEED_OF_WASTED_TURNS,
-        UpdateStreams.SEED_OF_SMALL_BATCHES
-      })
-  void backlogOfSlowFunctionsDrains(long seed) {
-    UpdateStreams.check().check(seed);
+  @EnumSource
+  void backlogOfSlowFunctionsDrains(UpdateStreams.Rarity rarity) {
+    rarity.check().check(rarity.seed);
+  }
+
+  @Test
+  void preemptedWriteIsAppliedOnce() {
+    Episode.check().check(Episode.SEED_OF_A_PREEMPTED_WRITE);
   }
 
   @Test

@@ -142,7 +142,7 @@ enum Mutant {
       "isPreempted(shard, stored, cell)",
       "false"),
   APPLIES_A_PREEMPTED_WRITE_AGAIN(
-      episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
+      episodic(Episode.SEED_OF_A_PREEMPTED_WRITE, "linearizable"),
       "coordinator/Proposal",
       "newest.compareTags(first) > 0 ||",
       ""),
@@ -187,27 +187,27 @@ enum Mutant {
   LETS_HURRIED_UPDATES_SPOIL_A_WRITE(
       streaming("the successes of"), "coordinator/UpdateQueue", "    dropHurried();", ""),
   LETS_A_SLOW_WRITE_STARVE(
-      streaming("with enough time"),
+      streaming(UpdateStreams.Rarity.SLOW_WRITE, "with enough time"),
       "coordinator/Proposer",
       "reservations.onLost(call, coordinator.now);",
       ""),
   LETS_A_STREAM_LOSE_TWICE_FOR_EACH_WRITE(
-      streaming(UpdateStreams.SEED_OF_REPEATED_LOSSES, "with enough time"),
+      streaming(UpdateStreams.Rarity.REPEATED_LOSSES, "with enough time"),
       "coordinator/Reservations",
       "return retries >= 2 ? 1 : 0;",
       "return 0;"),
   LETS_A_TIMEOUT_SPOIL_AN_EVALUATION(
-      streaming(UpdateStreams.SEED_OF_PASSING_TIMEOUTS, "with enough time"),
+      streaming(UpdateStreams.Rarity.PASSING_TIMEOUTS, "with enough time"),
       "coordinator/UpdateQueue",
       "update.deadlineNanos - coordinator.now < requiredNanos",
       "update.callerDeadlineNanos - coordinator.now < requiredNanos"),
   LETS_A_DEADLINE_WASTE_A_TURN(
-      streaming(UpdateStreams.SEED_OF_WASTED_TURNS, "with enough time"),
+      streaming(UpdateStreams.Rarity.WASTED_TURNS, "with enough time"),
       "coordinator/UpdateQueue",
       "losses > 0 || update.wasPostponed",
       "update.wasPostponed"),
   KEEPS_THE_BATCHES_OF_A_BACKLOG_SMALL(
-      streaming(UpdateStreams.SEED_OF_SMALL_BATCHES, "with enough time"),
+      streaming(UpdateStreams.Rarity.SMALL_BATCHES, "with enough time"),
       "coordinator/UpdateQueue",
       "losses > 0 || update.wasPostponed",
       "losses > 0"),
@@ -248,13 +248,17 @@ enum Mutant {
     return new Check(attempt, KvSimulationTest.CI_ROUNDS, symptom);
   }
 
+  private static Check episodic(long seed, String symptom) {
+    return new Check(_ -> run(Episode.check(), seed), 1, symptom);
+  }
+
   /** Returns the seeds of {@link UpdateStreams} that run in the long tier. */
   private static Check streaming(String symptom) {
     return new Check(seed -> run(UpdateStreams.check(), seed), UpdateStreams.CI_SEEDS, symptom);
   }
 
-  private static Check streaming(long seed, String symptom) {
-    return new Check(attempt -> run(UpdateStreams.check(), seed), 1, symptom);
+  private static Check streaming(UpdateStreams.Rarity rarity, String symptom) {
+    return new Check(_ -> run(rarity.check(), rarity.seed), 1, symptom);
   }
 
   private static void run(SimulationCheck check, long seed) {

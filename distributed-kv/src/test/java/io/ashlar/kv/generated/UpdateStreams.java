@@ -42,20 +42,36 @@ import org.jspecify.annotations.Nullable;
 final class UpdateStreams {
   static final int CI_SEEDS = 30;
 
-  /** The backlog of this seed drains only if a steady stream loses once for each write. */
-  static final int SEED_OF_REPEATED_LOSSES = 6_439;
+  /**
+   * A situation that ordinary seeds rarely reach. If a change of the schedule lets its mutant
+   * survive, try other delays, of which about one in ten reaches it again.
+   */
+  enum Rarity {
+    /** A slow write gets its turn only through a reservation. */
+    SLOW_WRITE(47, 0),
+    /** The backlog drains only if a steady stream loses once for each write. */
+    REPEATED_LOSSES(6_439, 0),
+    /** The backlog drains only if no timeout passes while the functions run. */
+    PASSING_TIMEOUTS(1_927, 2),
+    /** The streams recover from slow functions only if updates fail before they time out. */
+    SLOW_FUNCTIONS(361, 0),
+    /** The backlog drains only if hasty updates do not waste the turns of a batch. */
+    WASTED_TURNS(211_104_513_774_228L, 20),
+    /** The backlog drains only if its oldest updates do not keep the batches small. */
+    SMALL_BATCHES(77_000_000_002_959L, 0);
 
-  /** The backlog of this seed drains only if no timeout passes while the functions run. */
-  static final int SEED_OF_PASSING_TIMEOUTS = 1_927;
+    final long seed;
+    private final int delayMillis;
 
-  /** This seed recovers from its slow functions only if updates fail before they time out. */
-  static final int SEED_OF_SLOW_FUNCTIONS = 361;
+    Rarity(long seed, int delayMillis) {
+      this.seed = seed;
+      this.delayMillis = delayMillis;
+    }
 
-  /** The backlog of this seed drains only if hasty updates do not waste the turns of a batch. */
-  static final long SEED_OF_WASTED_TURNS = 211_104_513_774_228L;
-
-  /** The backlog of this seed drains only if its oldest updates do not keep the batches small. */
-  static final long SEED_OF_SMALL_BATCHES = 77_000_000_002_959L;
+    SimulationCheck check() {
+      return UpdateStreams.check(delayMillis);
+    }
+  }
 
   private static final String KEY = "counter";
   private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
@@ -233,7 +249,15 @@ final class UpdateStreams {
   }
 
   static SimulationCheck check() {
-    return Episode.check(stage -> new UpdateStreams(stage).run());
+    return check(/* delayMillis= */ 0);
+  }
+
+  /**
+   * Returns a check whose streams begin later. A seed keeps its streams and its pause, but gets
+   * another schedule for each delay, so a rare situation need not depend on one exact schedule.
+   */
+  static SimulationCheck check(int delayMillis) {
+    return Episode.check(stage -> new UpdateStreams(stage).run(delayMillis));
   }
 
   /** Returns what {@link #CI_SEEDS} seeds must have reached. */
@@ -246,12 +270,12 @@ final class UpdateStreams {
         .toList();
   }
 
-  private void run() {
+  private void run(int delayMillis) {
     stage.hasSlowFunctions = true;
     stage.form();
     int oneWayMillis = roundTripMillis / 2;
     stage.drawDelays(stage.any(List.of(List.of(oneWayMillis), List.of(1, oneWayMillis))));
-    stage.run(TIMEOUT_MILLIS);
+    stage.run(TIMEOUT_MILLIS + delayMillis);
     drawSources();
 
     List<Future<?>> schedules = sources.stream().map(Source::start).toList();
