@@ -15,7 +15,8 @@ final class KryoCodec implements ValueCodec {
 
   KryoCodec(Class<?> type) {
     this.type = type;
-    List.of(type, byte[].class, ArrayList.class, Sample.Line.class).forEach(kryo::register);
+    List.of(type, byte[].class, ArrayList.class, Sample.Line.class, Customer.class)
+        .forEach(kryo::register);
   }
 
   @Override

@@ -83,9 +83,10 @@ class ReplicatedStoreTest {
   void everyStoreOnDiskReadsWhatWasWritten(String library) throws IOException {
     assumeInstalled(library);
     ReplicatedStore store = ReplicatedStore.of(library);
-    List<Integer> ports = List.of(FreePorts.next());
-    Closeable node = store.serve(0, ports);
-    try (node;
+    List<Integer> ports = Stream.generate(FreePorts::next).limit(3).toList();
+    try (Closeable _ = store.serve(0, ports);
+        Closeable _ = store.serve(1, ports);
+        Closeable _ = store.serve(2, ports);
         ReplicatedStore.Entries entries = store.connectToEntries(ports)) {
       entries.put(1, new byte[] {10});
 
