@@ -1,7 +1,5 @@
 package io.ashlar.benchmarks.runner;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,19 +28,18 @@ public final class Bench {
   private final @Nullable Path before;
   private final Path output;
   private final String origin;
-  private final Map<String, String> titles = new HashMap<>();
+
+  /** The columns of {@code peers.txt}, by SUITE/LIBRARY. */
+  private final Map<String, String[]> libraries = new HashMap<>();
 
   private Bench(Path root, int rounds, @Nullable Path before) throws IOException {
     this.root = root;
     this.rounds = rounds;
     this.before = before;
     this.output = Files.createDirectories(root.resolve("benchmarks/target/results"));
-    this.origin =
-        "%s %s, JDK %s, %s"
-            .formatted(
-                rounds, rounds == 1 ? "round" : "rounds", Runtime.version().feature(), commit());
+    this.origin = rounds + (rounds == 1 ? " round, " : " rounds, ") + Provenance.describe(root);
     for (String[] columns : BenchmarkCase.readColumns(root.resolve("benchmarks/peers.txt"))) {
-      titles.put(columns[0], columns[1]);
+      libraries.put(columns[0], columns);
     }
   }
 
@@ -108,8 +105,7 @@ public final class Bench {
       throws IOException, InterruptedException {
     List<Contender> peers = new ArrayList<>();
     for (String library : measured.libraries()) {
-      String title = titles.getOrDefault(measured.suite() + "/" + library, library);
-      peers.add(new Contender(title, library, root));
+      peers.add(new Contender(columnsOf(measured, library)[1], library, root));
     }
     Contender ours = peers.remove(0);
     Contender oursAgain = new Contender(ours.title() + " again", ours.library(), root);
@@ -128,15 +124,25 @@ public final class Bench {
       for (Contender peer : peers) {
         rows.add(
             Comparison.of(
-                measured,
-                select(scores, ours, variant),
-                select(scores, oursAgain, variant),
-                peer.equals(ours) ? "" : peer.title(),
-                select(scores, peer, variant),
-                origin));
+                    measured,
+                    select(scores, ours, variant),
+                    select(scores, oursAgain, variant),
+                    peer.equals(ours) ? "" : peer.title(),
+                    select(scores, peer, variant),
+                    origin)
+                .withPeerVersion(versionOf(measured, peer.library())));
       }
     }
     return rows;
+  }
+
+  private String[] columnsOf(BenchmarkCase measured, String library) {
+    return Objects.requireNonNull(libraries.get(measured.suite() + "/" + library), library);
+  }
+
+  private String versionOf(BenchmarkCase measured, String library) throws IOException {
+    Path jars = root.resolve("benchmarks/target/lib").resolve(measured.suite()).resolve(library);
+    return Provenance.versionOf(columnsOf(measured, library), jars);
   }
 
   private Map<Contender, List<Score>> runRounds(BenchmarkCase measured, List<Contender> contenders)
@@ -168,19 +174,5 @@ public final class Bench {
     return Objects.requireNonNull(scores.get(contender)).stream()
         .filter(score -> score.variant().equals(variant))
         .toList();
-  }
-
-  /** Returns the checked-out commit. A download of the sources has none. */
-  private String commit() {
-    try {
-      Process git =
-          new ProcessBuilder("git", "rev-parse", "--short=8", "HEAD")
-              .directory(root.toFile())
-              .start();
-      String commit = new String(git.getInputStream().readAllBytes(), UTF_8).strip();
-      return commit.isEmpty() ? "no commit" : commit;
-    } catch (IOException gitIsMissing) {
-      return "no commit";
-    }
   }
 }

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
  * @param lowestRatio the lowest ratio of a single round
  * @param highestRatio the highest ratio of a single round
  * @param noise by how much the medians of Ashlar's two runs differ, such as 0.05 for 5%
- * @param origin the number of rounds, the JDK and the commit
+ * @param origin the number of rounds, the JDK, the commit, the processor and the disk
+ * @param peerVersion empty if the peer has no version of its own, or it was not recorded
  */
 record Comparison(
     String name,
@@ -30,7 +31,8 @@ record Comparison(
     double lowestRatio,
     double highestRatio,
     double noise,
-    String origin) {
+    String origin,
+    String peerVersion) {
   static final double MAX_NOISE = 0.15;
   private static final Pattern SIZE = Pattern.compile("(\\w+)=(\\d+)");
 
@@ -59,7 +61,24 @@ record Comparison(
         round(ratios.getMin()),
         round(ratios.getMax()),
         round(Math.max(repeated, 1 / repeated) - 1),
-        origin);
+        origin,
+        /* peerVersion= */ "");
+  }
+
+  Comparison withPeerVersion(String version) {
+    return new Comparison(
+        name,
+        label,
+        variant,
+        peer,
+        unit,
+        ours,
+        theirs,
+        lowestRatio,
+        highestRatio,
+        noise,
+        origin,
+        version);
   }
 
   /** Returns the ratio of the rounded medians, so that it agrees with the printed numbers. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class PublishedResults {
   private static final String HEADER =
       "# case | label | variant | peer | unit | Ashlar | peer's result | lowest ratio"
-          + " | highest ratio | noise | origin\n";
+          + " | highest ratio | noise | origin | peer's version\n";
   private static final String TABLE_END = "<!-- end of results -->";
 
   private final Path root;
@@ -133,23 +133,27 @@ final class PublishedResults {
         parseDouble(cells[7]),
         parseDouble(cells[8]),
         parseDouble(cells[9]),
-        cells[10]);
+        cells[10],
+        cells.length > 11 ? cells[11] : "");
   }
 
   private static String format(Comparison row) {
     return Stream.<Object>of(
-            row.name(),
-            row.label(),
-            row.variant(),
-            row.peer(),
-            row.unit(),
-            row.ours(),
-            row.theirs(),
-            row.lowestRatio(),
-            row.highestRatio(),
-            row.noise(),
-            row.origin())
-        .map(String::valueOf)
-        .collect(joining(" | ", "", "\n"));
+                row.name(),
+                row.label(),
+                row.variant(),
+                row.peer(),
+                row.unit(),
+                row.ours(),
+                row.theirs(),
+                row.lowestRatio(),
+                row.highestRatio(),
+                row.noise(),
+                row.origin(),
+                row.peerVersion())
+            .map(String::valueOf)
+            .collect(joining(" | "))
+            .stripTrailing()
+        + "\n";
   }
 }

@@ -60,7 +60,7 @@ final class ResultTable {
     return List.of(
         isFirstPeer ? label : "",
         isFirstPeer ? ours : "",
-        result.peer(),
+        result.peer() + (result.peerVersion().isEmpty() ? "" : ", " + result.peerVersion()),
         format(result.theirs()) + " " + result.unit(),
         formatRatio(result.ratio()) + (result.isInconclusive() ? ", inconclusive" : ""),
         formatRatio(result.lowestRatio()) + " to " + formatRatio(result.highestRatio()),

@@ -17,7 +17,18 @@ class ReadmeTablesTest {
   private static Comparison result(String name, String variant, String peer, double peerMicros) {
     double ratio = peerMicros / 100;
     return new Comparison(
-        name, "a label", variant, peer, "us/op", 100, peerMicros, ratio * 0.9, ratio * 1.1, 0, "");
+        name,
+        "a label",
+        variant,
+        peer,
+        "us/op",
+        100,
+        peerMicros,
+        ratio * 0.9,
+        ratio * 1.1,
+        0,
+        "",
+        "");
   }
 
   private static String page(String... rows) {
