@@ -12,16 +12,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the front page's table of the cases in which a competitor has won every round.
+ * Writes the results page's table of the cases in which a competitor has won every round.
  *
  * <p>The author words the rows, and may combine several results in one. A loss that no row names
  * gets a new row, and a row that names no loss any more is removed.
  */
 final class LossTable {
+  static final String SECTION = "Cases that we lose";
+
   private LossTable() {}
 
   static String fillIn(String page, List<Comparison> results) {
-    ReadmeTable table = ReadmeTable.parse(page);
+    ReadmeTable table = ReadmeTable.parse(page, SECTION);
     List<Comparison> losses = results.stream().filter(Comparison::isConclusiveLoss).toList();
     List<Row> rows = new ArrayList<>(table.rows());
     for (Comparison loss : losses) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The data file in {@code docs/benchmarks}, and what is made from it: the results page, its charts,
- * the front page's losses and the speed table of each library's README.
+ * and the speed tables of the front page and of each library's README.
  */
 final class PublishedResults {
   private static final String HEADER =
@@ -76,7 +76,7 @@ final class PublishedResults {
   Map<Path, String> generatedFiles() throws IOException {
     List<Comparison> rows = read();
     Path page = folder.resolve("README.md");
-    String text = Files.readString(page);
+    String text = rewritten(page, old -> LossTable.fillIn(old, rows));
     for (String suite : rows.stream().map(Comparison::suite).distinct().toList()) {
       List<Comparison> ofSuite = rows.stream().filter(row -> row.suite().equals(suite)).toList();
       text = withTable(text, suite, ResultTable.of(ofSuite));
@@ -87,7 +87,7 @@ final class PublishedResults {
     files.put(folder.resolve("overview.svg"), Charts.overview(libraries));
     files.put(folder.resolve("curves.svg"), Charts.curves(rows));
     Path frontPage = root.resolve("README.md");
-    files.put(frontPage, rewritten(frontPage, old -> LossTable.fillIn(old, rows)));
+    files.put(frontPage, rewritten(frontPage, old -> SpeedTable.fillInRatios(old, rows)));
     for (LibrarySummary library : libraries) {
       Path readme = root.resolve(library.folder()).resolve("README.md");
       files.put(readme, rewritten(readme, old -> SpeedTable.fillIn(old, rows)));

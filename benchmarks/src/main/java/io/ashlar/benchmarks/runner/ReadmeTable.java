@@ -6,15 +6,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The table in the section "Speed" of a README. Each row ends with a comment that names the results
- * from which its figures come, such as {@code <!--kv/get:p50-->}.
+ * The table in one section of a page. Each row ends with a comment that names the results from
+ * which its figures come, such as {@code <!--kv/get:p50-->}.
  *
  * @param before the page up to the first row, including the table's header
  * @param after the page after the last row
  */
 record ReadmeTable(String before, List<Row> rows, String after) {
-  private static final Pattern TABLE =
-      Pattern.compile("\n## Speed\n(?:(?!## ).*\n)*?\\|.*\n\\|-.*\n((?:\\|.*\n)*)");
+  private static final String TABLE = "\n(?:(?!## ).*\n)*?\\|.*\n\\|-.*\n((?:\\|.*\n)*)";
   private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| (.*?) ?\\|.*<!--(.+)-->");
 
   /**
@@ -33,10 +32,11 @@ record ReadmeTable(String before, List<Row> rows, String after) {
     }
   }
 
-  static ReadmeTable parse(String page) {
-    Matcher table = TABLE.matcher(page);
+  static ReadmeTable parse(String page, String section) {
+    Matcher table = Pattern.compile("\n## " + Pattern.quote(section) + TABLE).matcher(page);
     if (!table.find()) {
-      throw new IllegalArgumentException("The page needs a table in a section \"Speed\".");
+      throw new IllegalArgumentException(
+          "The page needs a table in a section \"" + section + "\".");
     }
     List<Row> rows = new ArrayList<>();
     for (String line : table.group(1).lines().toList()) {

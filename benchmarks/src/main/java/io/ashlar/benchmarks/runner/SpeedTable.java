@@ -1,21 +1,40 @@
 package io.ashlar.benchmarks.runner;
 
+import static java.util.stream.Collectors.joining;
+
 import io.ashlar.benchmarks.runner.ReadmeTable.Row;
 import java.util.List;
 
-/** Fills in the figures of a library's README, whose author chooses the cases and the peers. */
+/** Fills in the figures of a README, whose author chooses the cases and the peers. */
 final class SpeedTable {
+  private static final String SECTION = "Speed";
+
   private SpeedTable() {}
 
   static String fillIn(String page, List<Comparison> results) {
-    ReadmeTable table = ReadmeTable.parse(page);
+    ReadmeTable table = ReadmeTable.parse(page, SECTION);
     return table.pageWith(
-        table.rows().stream().map(row -> format(row, resultOf(row, results))).toList());
+        table.rows().stream()
+            .map(row -> format(row, resultOf(row, String.join(",", row.references()), results)))
+            .toList());
   }
 
-  private static Comparison resultOf(Row row, List<Comparison> results) {
+  /** Fills in only ratios, for the front page. A row may name several results with its peer. */
+  static String fillInRatios(String page, List<Comparison> results) {
+    ReadmeTable table = ReadmeTable.parse(page, SECTION);
+    return table.pageWith(
+        table.rows().stream().map(row -> row.format(row.peer(), ratiosOf(row, results))).toList());
+  }
+
+  private static String ratiosOf(Row row, List<Comparison> results) {
+    return row.references().stream()
+        .map(reference -> ratioOf(resultOf(row, reference, results)))
+        .collect(joining("; "));
+  }
+
+  private static Comparison resultOf(Row row, String reference, List<Comparison> results) {
     return results.stream()
-        .filter(result -> row.references().equals(List.of(result.reference())))
+        .filter(result -> result.reference().equals(reference))
         .filter(result -> result.peerName().equals(row.peer()))
         .findFirst()
         .orElseThrow(() ->
@@ -26,15 +45,17 @@ final class SpeedTable {
 
   private static String format(Row row, Comparison result) {
     String unit = result.unit().replace("us/op", "µs").replaceFirst("/op$", "");
-    String ratio =
-        ResultTable.formatRatio(result.ratio())
-            + "×"
-            + (result.isInconclusive() ? ", inconclusive" : "")
-            + (result.isNoisy() ? ", noisy" : "");
     return row.format(
         row.peer(),
-        ratio,
+        ratioOf(result),
         ResultTable.format(result.ours()) + " " + unit,
         ResultTable.format(result.theirs()) + " " + unit);
+  }
+
+  private static String ratioOf(Comparison result) {
+    return ResultTable.formatRatio(result.ratio())
+        + "×"
+        + (result.isInconclusive() ? ", inconclusive" : "")
+        + (result.isNoisy() ? ", noisy" : "");
   }
 }

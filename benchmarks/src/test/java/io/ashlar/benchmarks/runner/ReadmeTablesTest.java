@@ -52,6 +52,19 @@ class ReadmeTablesTest {
         .formatted(String.join("\n", rows));
   }
 
+  private static String lossPage(String... rows) {
+    return page(rows).replace("## Speed", "## " + LossTable.SECTION);
+  }
+
+  @Test
+  void frontPageShowsTheRatiosOfSeveralResultsWhetherTheyAreWinsOrLosses() {
+    List<Comparison> results =
+        List.of(result("kv/mixed", "", "Peer", 300), result("kv/get", "", "Peer", 50));
+
+    assertThat(SpeedTable.fillInRatios(page("| calls | Peer |<!--kv/mixed,kv/get-->"), results))
+        .isEqualTo(page("| calls | Peer | 3.0×; 0.50× |<!--kv/mixed,kv/get-->"));
+  }
+
   @Test
   void readmeChoosesItsRowsAndTheFiguresAreFilledIn() {
     List<Comparison> results =
@@ -95,8 +108,8 @@ class ReadmeTablesTest {
             result("kv/scan", "", "Second", 25),
             result("kv/scan", "", "Slower", 200));
 
-    assertThat(LossTable.fillIn(page("| reads | |<!--kv/get:*,kv/scan-->"), results))
-        .isEqualTo(page("| reads | First, Second | 1.3 to 2.0, 4.0 |<!--kv/get:*,kv/scan-->"));
+    assertThat(LossTable.fillIn(lossPage("| reads | |<!--kv/get:*,kv/scan-->"), results))
+        .isEqualTo(lossPage("| reads | First, Second | 1.3 to 2.0, 4.0 |<!--kv/get:*,kv/scan-->"));
   }
 
   @Test
@@ -108,8 +121,8 @@ class ReadmeTablesTest {
             result("kv/inconclusive", "", "Peer", 95),
             result("kv/scan", "", "TCP echo (physical limit)", 10));
 
-    assertThat(LossTable.fillIn(page("| a read | Peer | 2.0 |<!--kv/get-->"), results))
-        .isEqualTo(page("| a label, p99 (closed loop) | Peer | 2.0 |<!--kv/put:p99-->"));
+    assertThat(LossTable.fillIn(lossPage("| a read | Peer | 2.0 |<!--kv/get-->"), results))
+        .isEqualTo(lossPage("| a label, p99 (closed loop) | Peer | 2.0 |<!--kv/put:p99-->"));
   }
 
   @Test
@@ -133,9 +146,7 @@ class ReadmeTablesTest {
 
     assertThat(published.outdatedFiles())
         .containsExactlyInAnyOrder(
-            copy.resolve("README.md"),
-            copy.resolve("storage-lsm/README.md"),
-            copy.resolve("docs/benchmarks/README.md"));
+            copy.resolve("storage-lsm/README.md"), copy.resolve("docs/benchmarks/README.md"));
 
     published.writePages();
 
