@@ -31,7 +31,7 @@ class CacheExceptionTest {
     assertThat(circle.cycle()).isEmpty();
   }
 
-  /** Keys can be credentials, and they used to appear in messages and in the log. */
+  /** Keys can be credentials, so they must appear neither in messages nor in the log. */
   @Test
   void messagesAndLogsOmitKeys() {
     CacheLoader<String, Integer> failing =

@@ -35,7 +35,7 @@ class CollidingKeysTest {
     return Arguments.of(name, key);
   }
 
-  /** Fails if the table evicts one of the keys that share a hash, as it once did. */
+  /** Fails if the table evicts one of the keys that share a hash. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("keys")
   void keepsEveryKey(String name, IntFunction<Object> key) {

@@ -88,7 +88,7 @@ class HeavyEntryTest {
     assertThat(requests).isBetween(2, 20);
   }
 
-  /** A bound that was not a multiple of the weight used to switch off the admission filter. */
+  /** The admission filter must also work if the bound is not a multiple of the weight. */
   @ParameterizedTest
   @ValueSource(ints = {80, 81, 82, 83})
   void fewHeavyEntriesResistAScanWithAnyBound(int bound) {

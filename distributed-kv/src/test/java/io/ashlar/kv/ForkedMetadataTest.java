@@ -124,7 +124,7 @@ class ForkedMetadataTest {
     assertThat(bucket(nodes.get("b"), "orders").get("order-1")).isEqualTo("shipped");
   }
 
-  /** Such a recovery used to succeed, and left a healthy cluster without a part of its keys. */
+  /** Otherwise it would leave a healthy cluster without a part of its keys. */
   @Test
   void recoveryThatLosesWholePartitionsNeedsTheOperatorsConsent() throws IOException {
     start("c");

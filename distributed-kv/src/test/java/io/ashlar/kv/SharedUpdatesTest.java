@@ -239,7 +239,7 @@ class SharedUpdatesTest {
       assertThat(counters.get("key")).isEqualTo(100);
     }
 
-    /** The functions once had precedence in the callbacks' thread, and could starve them. */
+    /** Functions must not starve the callbacks of other calls. */
     @Test
     void otherCallsCompleteWhileFunctionsKeepTheirThreadBusy() {
       start(UnaryOperator.identity());

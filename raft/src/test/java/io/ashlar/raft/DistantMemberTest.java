@@ -43,7 +43,7 @@ class DistantMemberTest {
     log.close();
   }
 
-  /** The goal used to move in every tick, so a member that was 30 ms away never reached it. */
+  /** If the goal moved in every tick, a member that is 30 ms away would never reach it. */
   @Test
   void distantMemberVotesWhileWritesNeverPause() {
     writeEvery(5, 8);

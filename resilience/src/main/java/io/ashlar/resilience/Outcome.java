@@ -3,9 +3,9 @@ package io.ashlar.resilience;
 /**
  * The outcome of a call, as evidence about the service that was called.
  *
- * <p>All guards and the load balancer use the same classification. A guard's predicate replaces it,
- * except for rejected and cancelled calls. {@link FailureKind#register} adapts it to the exceptions
- * of a client.
+ * <p>All guards and the load balancer use the same classification. A predicate such as {@code
+ * failureIf} overrides it for one guard, except for rejected and cancelled calls. {@link
+ * FailureKind#register} adapts it to the exceptions of a client.
  */
 public enum Outcome {
   /** The service responded. */

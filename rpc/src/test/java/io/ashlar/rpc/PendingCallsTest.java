@@ -102,7 +102,7 @@ class PendingCallsTest {
         .hasMessageContaining("maxBufferedBytes=0");
   }
 
-  /** The call used to wait until the next heartbeat, although the connection was free. */
+  /** A call must not wait for the next heartbeat while the connection is free. */
   @Test
   void waitingCallIsSentWhenAnotherOneTimesOut() {
     Work handler =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * required; everything else has a default. An invalid value is rejected immediately. Durations
  * above 36 years count as 36 years. Not thread-safe.
  *
- * @param <K> the most general key type that the filter set so far accepts
+ * @param <K> the most general type of key that the cache can have. Setting a filter narrows it
  */
 public final class GuardedCacheBuilder<K> {
   /**

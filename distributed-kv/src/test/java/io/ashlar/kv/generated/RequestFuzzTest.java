@@ -17,10 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
-/**
- * Any client may send a request, so garbage must fail as a malformed message. An invalid weight
- * once did not.
- */
+/** Any client may send a request, so garbage must fail as a malformed message. */
 @Tag("generated")
 class RequestFuzzTest {
   @Seeds(2)

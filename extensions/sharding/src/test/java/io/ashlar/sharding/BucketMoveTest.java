@@ -183,7 +183,7 @@ class BucketMoveTest {
     assertBalances("100 100 100 100");
   }
 
-  /** The fence used to lock the map with the rights of the user who writes. */
+  /** The fence must lock the map without the rights of the user who writes. */
   @Test
   void userWhoOwnsNothingStillWritesAtRepeatableReadAfterTheFirstMove() throws SQLException {
     List<HikariDataSource> clerkPools = new ArrayList<>();

@@ -204,7 +204,7 @@ class GuardedTest {
         });
   }
 
-  /** The built-in lists used to overrule the signature, so these fallbacks could never run. */
+  /** The signature overrules the built-in lists. Otherwise these fallbacks could never run. */
   @Test
   void fallbackHandlesTheExceptionsThatItNames() {
     stock("ignore-exceptions=java.lang.NumberFormatException," + NoSuchItem.class.getName())
@@ -248,7 +248,7 @@ class GuardedTest {
         });
   }
 
-  /** Attempts on one dead server used to open the circuit of a service that had healthy ones. */
+  /** Attempts on one dead server must not open the circuit of a service that has healthy ones. */
   @Test
   void breakerCountsWholeCallsExceptThoseThatAreIgnored() {
     stock(

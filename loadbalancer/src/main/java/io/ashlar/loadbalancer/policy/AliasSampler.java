@@ -18,7 +18,9 @@ final class AliasSampler {
   /** The part of each urn that belongs to its member, of 2^32; empty if all weights are equal. */
   private final long[] threshold;
 
-  /** By urn, the place of the member that owns the rest. */
+  /**
+   * For each urn, the index of the member that is chosen if a sample reaches the urn's threshold.
+   */
   private final int[] alias;
 
   AliasSampler(CandidateSet choice) {

@@ -195,7 +195,7 @@ class CallModelTest {
     assertThat(balancer.call(Endpoint::priority)).isZero();
   }
 
-  /** A retry with a key used to go to the same dead owner in every attempt. */
+  /** A retry with a key must not go to the same dead owner in every attempt. */
   @Seeds(50)
   void keyedRetryVisitsTheSuccessiveOwnersOfItsKey(SeededRandom random) {
     feed.publish(weighted(random, 4));
@@ -287,7 +287,7 @@ class CallModelTest {
     }
   }
 
-  /** The marker used to cancel only the balancer's own future, so the request went on. */
+  /** The marker must cancel the request, and not only the balancer's own future. */
   @Seeds(20)
   void cancellableReachesTheWorkThroughTheBalancer(SeededRandom random) {
     feed.publish(endpoints(1));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The entries in flight used to be outside the heap budget, with 4 MiB for each group and follower.
+ * The entries in flight count toward the heap budget, however many groups and followers there are.
  */
 class InflightLimitTest {
   private static final int ENTRY_BYTES = 100_000;

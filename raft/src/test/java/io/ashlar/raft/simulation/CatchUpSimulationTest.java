@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * A member returns over a slow link while the writes continue, and take up to half of that link.
  * The state is many times as large as the log between two snapshots, and as the heap for the log.
  *
- * <p>The leader used to replace its snapshot during each download, so the member never caught up.
+ * <p>If the leader replaced its snapshot during each download, the member would never catch up.
  */
 @Tag("generated")
 class CatchUpSimulationTest {

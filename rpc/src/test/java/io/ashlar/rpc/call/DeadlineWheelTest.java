@@ -48,7 +48,7 @@ class DeadlineWheelTest {
       long wait = random.nextInt(10) == 0 ? 0 : (long) (Math.pow(random.nextDouble(), 3) * 2e10);
       Entry entry = new Entry(now() + wait);
       if (random.nextInt(3) == 0) {
-        // An entry that a callback added used to postpone the wake-up for all earlier deadlines.
+        // An entry that a callback adds must not postpone the wake-up for all earlier deadlines.
         entry.action =
             () -> {
               Entry next = new Entry(now() + random.nextLong(5_000_000_000L));

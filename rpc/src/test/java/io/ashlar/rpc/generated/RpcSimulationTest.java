@@ -85,7 +85,7 @@ class RpcSimulationTest {
     assertThat(result.traceHash()).isEqualTo(0x5207ec4c3fb6413cL);
   }
 
-  /** With this seed, an overdue call finds no connection, and used to wait for another tick. */
+  /** With this seed, an overdue call finds no connection, and must not wait for another tick. */
   @Test
   @Tag("long")
   void overdueCallIsNotParkedAgain() {

@@ -377,7 +377,9 @@ final class SimulatedCalls {
       return result;
     }
 
-    /** The server used to wait for the caller's CANCEL frame, which a silent caller never sends. */
+    /**
+     * The server must not wait for the caller's CANCEL frame, which a silent caller never sends.
+     */
     private void watchDeadline(int id) {
       IncomingCall call = RpcServer.currentCall();
       Set<String> events = new HashSet<>();

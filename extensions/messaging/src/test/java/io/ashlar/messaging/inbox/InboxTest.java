@@ -540,7 +540,7 @@ class InboxTest {
     eventually(() -> assertThat(test.effects()).containsExactly("b1"));
   }
 
-  /** In shared transactions, handlers that each updated one row used to deadlock. */
+  /** In shared transactions, handlers that each update one row would deadlock. */
   @Test
   void eachMessageHasItsOwnTransaction() {
     sendInOrder("a", "b", "c");

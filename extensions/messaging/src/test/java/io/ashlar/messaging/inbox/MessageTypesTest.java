@@ -63,7 +63,7 @@ class MessageTypesTest {
             .satisfies(letter -> assertThat(letter.failure()).contains(failure)));
   }
 
-  /** A refund has the fields of a payment, and used to be handled as one. */
+  /** A refund has the fields of a payment, but must not be handled as one. */
   @Test
   void messageOfAnotherTypeBecomesADeadLetter() {
     sendForeign(Map.of());

@@ -579,7 +579,7 @@ class TaskQueueTest {
         assertThat(runs).filteredOn(task -> task.payload().equals("serial")).hasSizeGreaterThan(1));
   }
 
-  /** Redis used to reject the whole exchange, because it began with the long task's renewal. */
+  /** An exchange that begins with the long task's renewal must not be rejected as a whole. */
   @Test
   @Tag("long")
   void workersDrainAFullRedis() {

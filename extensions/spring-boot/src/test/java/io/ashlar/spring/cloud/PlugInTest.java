@@ -325,7 +325,7 @@ class PlugInTest {
                 .hasMessageContaining("weights and clusters"));
   }
 
-  /** After one slow call, all WebSockets once went to the other server. */
+  /** One slow call must not send all WebSockets to the other server. */
   @Test
   void uncountedChoicesAreSpreadByWeightOverTheHealthyServers() {
     HttpHeaders upgrade = new HttpHeaders();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A watch buffers about 1 MiB, and members keep the last 16 MiB of all changes, counting old and
  * new values. A watch that falls further behind than that fails with a {@link
- * WatchLaggedException}. So does the watch of an outside client if one revision changes about 1 MB.
- * Thread-safe.
+ * WatchLaggedException}. The watch of a client outside the group also fails in that way if one
+ * revision changes about 1 MB. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
   private static final int MAX_QUEUED_BYTES = 1 << 20;

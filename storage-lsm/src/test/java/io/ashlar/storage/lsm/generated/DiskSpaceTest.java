@@ -64,13 +64,13 @@ class DiskSpaceTest {
     forEachKind(random, Lifetime.LONG, Run::retainASeries);
   }
 
-  /** Closing used to end the background work before it had looked for dead data. */
+  /** Closing must not end the background work before it has looked for dead data. */
   @Seeds(value = 20, longTier = 1, quick = 1)
   void aSeriesStaysInProportionIfTheStoreIsOnlyOpenForMoments(SeededRandom random) {
     forEachKind(random, Lifetime.BRIEF, Run::retainASeries);
   }
 
-  /** Range tombstones that reached the last level under a snapshot used to stay on the heap. */
+  /** Range tombstones that reach the last level under a snapshot must not stay on the heap. */
   @Seeds(value = 20, longTier = 2, quick = 1)
   void rangeTombstonesLeaveTheHeapWhileSnapshotsComeAndGo(SeededRandom random) {
     try (Run run = new Run(random, CompactionStyle.LEVELED, Removal.RANGE, Lifetime.LONG)) {

@@ -71,7 +71,7 @@ class PostgresServerTest {
     }
   }
 
-  /** The server used to prepare its data in a folder of this name, which it deleted first. */
+  /** Preparing the server's data must not delete a folder of this name. */
   @Test
   void startKeepsAFolderNamedDraft(@TempDir Path home) throws IOException {
     Path directory = home.resolve("server");
