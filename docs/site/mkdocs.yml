@@ -64,11 +64,7 @@ nav:
       - Kafka Streams: extensions/kafka-streams/
       - Logging: extensions/logging/
       - Test kit: support/testkit/
-  - Course:
-      - docs/course/
-      - docs/background.md
-      - docs/sessions.md
-      - docs/protocols.md
+  - Course: docs/course/
   - Examples: examples/
   - Operations:
       - docs/monitoring/
@@ -88,7 +84,6 @@ nav:
       - docs/architecture.md
       - docs/testing.md
       - Formats: docs/formats/
-      - Decisions: docs/adr/
       - RELEASING.md
       - SECURITY.md
       - CHANGELOG.md

@@ -96,7 +96,7 @@ spring.config.activate.on-profile: all
 ashlar.rpc.server.enabled: false # the parts call each other's beans
 
 ---
-# Sessions in the memory of the process. They need sticky routing: see docs/sessions.md.
+# Sessions in the memory of the process. They need sticky routing: see docs/course/sessions.md.
 spring.config.activate.on-profile: sticky
 spring.autoconfigure.exclude: >
   ${shop.unused},

@@ -37,8 +37,13 @@ class CoordinationExampleTest {
   void start() {
     String self = "alpha";
     String members = "alpha=localhost:" + FreePorts.next();
+    // A group of one must be founded explicitly, unlike the guide's group of three.
+    Cluster alone = Cluster.of(self, members).withDirectory(directory).withBootstrap();
+    try (RaftNode founder = RaftNode.builder(alone).stateMachine(new MapStateMachine()).build()) {
+      founder.awaitLeader();
+    }
     // snippet: start
-    Cluster cluster = Cluster.of(self, members).withDirectory(directory).withBootstrap();
+    Cluster cluster = Cluster.of(self, members).withDirectory(directory);
     node = RaftNode.builder(cluster).stateMachine(new MapStateMachine()).serveClients().build();
     coordinator = RaftCoordinator.of(ReplicatedMap.of(node.client()));
     // end

@@ -25,10 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The experiment of {@code docs/sessions.md}: four users on two instances behind the proxy. */
+/**
+ * The experiment of {@code docs/course/sessions.md}: four users on two instances behind the proxy.
+ */
 @Tag("soak")
 class SessionsTest {
-  private static final String PAGE = "../../docs/sessions.md";
+  private static final String PAGE = "../../docs/course/sessions.md";
 
   @TempDir Path data;
 

@@ -11,7 +11,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadmeTest {
-  /** The first example. It is compiled as it is shown, from a file of its own. */
+  /** The examples are compiled as they are shown, from files of their own. */
+  private static final String VISITS =
+      """
+          // snippet: visits
+          import static io.ashlar.storage.log.StorageCodec.longs;
+          import static io.ashlar.storage.log.StorageCodec.strings;
+
+          import io.ashlar.storage.lsm.LsmStore;
+          import io.ashlar.storage.lsm.TypedStore;
+          import java.nio.file.Path;
+
+          class Visits {
+            void main() {
+              try (LsmStore store = LsmStore.open(Path.of("visits"))) {
+                TypedStore<String, Long> visits = store.typed("visits", strings(), longs());
+                visits.update("/home", old -> old == null ? 1 : old + 1);
+                visits.forEach((page, count) -> IO.println(page + ": " + count));
+              }
+            }
+          }
+          // end
+      """;
+
   private static final String BIRDS =
       """
           // snippet: first
@@ -46,22 +68,32 @@ class ReadmeTest {
   @Test
   @Tag("long")
   void theFirstExampleRunsWhenItIsPastedIntoAFile(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("Visits.java"), VISITS);
+
+    assertThat(run(directory, "Visits.java").lines()).containsExactly("/home: 1");
+    assertThat(run(directory, "Visits.java").lines()).containsExactly("/home: 2");
+  }
+
+  @Test
+  @Tag("long")
+  void theExampleWithRecordsRunsWhenItIsPastedIntoAFile(@TempDir Path directory)
+      throws IOException {
     Files.writeString(directory.resolve("Birds.java"), BIRDS);
 
-    assertThat(run(directory).lines())
+    assertThat(run(directory, "Birds.java").lines())
         .containsExactly(
             "SightingKey[park=Hyde, bird=lark]: Sightings[count=1]",
             "SightingKey[park=Hyde, bird=owl]: Sightings[count=0]");
-    assertThat(run(directory)).contains("bird=lark]: Sightings[count=2]");
+    assertThat(run(directory, "Birds.java")).contains("bird=lark]: Sightings[count=2]");
   }
 
-  private static String run(Path directory) throws IOException {
+  private static String run(Path directory, String file) throws IOException {
     Process java =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                "Birds.java")
+                file)
             .directory(directory.toFile())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
