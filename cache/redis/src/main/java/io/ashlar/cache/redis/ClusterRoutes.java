@@ -1,302 +1,151 @@
 package io.ashlar.cache.redis;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.ashlar.cache.redis.ClusterRequest.Attempt;
+import io.lettuce.core.KeyScanArgs;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.cluster.SlotHash;
-import io.lettuce.core.cluster.models.slots.ClusterSlotRange;
-import io.lettuce.core.cluster.models.slots.ClusterSlotsParser;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The topology of a Redis Cluster: a tracking connection (a <i>link</i>) to each primary, and the
- * primary that owns each hash slot.
+ * Sends each request to the primary that owns its key in a Redis Cluster, and follows redirections.
  *
- * <p>The topology is read at every heartbeat, and immediately when a server replies {@code MOVED}.
- * After a change, the server that tracked a locally cached key may no longer own it, so all local
- * copies are dropped. Any server can report the topology: an owner that is up, or one of the seed
- * addresses, whose links serve no other purpose.
+ * <p>Lettuce's cluster client cannot do this for a near cache. It opens and reopens its connections
+ * to the nodes by itself, without enabling tracking first, and lets a later request of a key
+ * overtake one that it redirects.
+ *
+ * <p>The requests of a key are sent in batches ({@link KeyQueues}). If one is redirected, it is
+ * sent again together with all that follow it in its batch, so the key's last change is always
+ * applied last.
  */
 final class ClusterRoutes implements RedisRoutes {
+  /** Servers that disagree about a slot could otherwise pass a request around indefinitely. */
+  private static final int MAX_REDIRECTIONS = 5;
+
   private final RedisClient client;
-  private final RedisURI seed;
-  private final ScheduledExecutorService scheduler;
-  private final long heartbeatMillis;
-  private final ConnectionStateTracker states;
-  private final List<TrackingConnection> seedLinks = new ArrayList<>();
+  private final ClusterTopology topology;
+  private final KeyQueues<ClusterRequest<?>> queues;
 
-  /** Held while the topology is replaced. No thread waits for a server while holding it. */
-  private final ReentrantLock lock = new ReentrantLock();
-
-  /** The links to the owners, by address. Guarded by the lock. */
-  private final Map<String, TrackingConnection> links = new HashMap<>();
-
-  /**
-   * The owner of each slot, or null if it has none. The array is replaced as a whole, under the
-   * lock.
-   */
-  private volatile @Nullable TrackingConnection[] owners =
-      new TrackingConnection[SlotHash.SLOT_COUNT];
-
-  private volatile @Nullable ScheduledFuture<?> heartbeats;
-  private boolean closed; // guarded by the lock
-
-  ClusterRoutes(
-      RedisClient client,
-      List<RedisURI> seeds,
-      ScheduledExecutorService scheduler,
-      long heartbeatMillis,
-      ConnectionStateTracker states) {
+  ClusterRoutes(RedisClient client, ClusterTopology topology) {
     this.client = client;
-    this.scheduler = scheduler;
-    this.seed = seeds.get(0);
-    this.heartbeatMillis = heartbeatMillis;
-    this.states = states;
-    for (RedisURI uri : seeds) {
-      seedLinks.add(
-          new TrackingConnection(client, uri, scheduler, heartbeatMillis, new NoOpListener()));
-    }
-  }
-
-  /** Ignores all events, because no keys are read through the links to the seed addresses. */
-  private static final class NoOpListener implements TrackingConnection.Owner {
-    @Override
-    public void up(TrackingConnection link) {}
-
-    @Override
-    public void down(TrackingConnection link) {}
-
-    @Override
-    public void invalidated(@Nullable List<?> keys) {}
+    this.topology = topology;
+    queues = new KeyQueues<>(this::sendBatch);
   }
 
   @Override
   public CompletionStage<?> open() {
-    heartbeats =
-        scheduler.scheduleWithFixedDelay(
-            this::refreshTopology, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
-    CompletableFuture<?>[] firstAttempts =
-        seedLinks.stream()
-            .map(seedLink -> seedLink.open().toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(firstAttempts)
-        .handle((ok, failure) -> null) // one seed is enough
-        .thenCompose(ok -> refreshTopology())
-        .thenCompose(ok -> allReady());
-  }
-
-  private CompletionStage<Void> allReady() {
-    return CompletableFuture.allOf(
-        links().stream()
-            .map(link -> link.send(commands -> commands.ping()).toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
+    return topology.open();
   }
 
   @Override
   public <T> CompletionStage<T> send(
       byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
-    int slot = SlotHash.getSlot(key);
-    return sendToOwner(slot, request)
-        .<CompletionStage<T>>handle((response, failure) ->
-            failure == null
-                ? CompletableFuture.completedFuture(response)
-                : redirect(slot, request, failure))
-        .thenCompose(stage -> stage);
+    CompletableFuture<T> result = new CompletableFuture<>();
+    queues.add(key, new ClusterRequest<>(request, result));
+    return result;
   }
 
-  private <T> CompletionStage<T> redirect(
-      int slot,
-      Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request,
-      Throwable failure) {
-    String redirection = redirection(failure);
-    if (redirection.startsWith("MOVED ")) {
-      return refreshTopology().thenCompose(ok -> sendToOwner(slot, request));
-    }
-    if (redirection.startsWith("ASK ")) {
-      return ask(redirection.substring(redirection.lastIndexOf(' ') + 1), request);
-    }
-    return CompletableFuture.failedFuture(failure);
+  private CompletableFuture<?> sendBatch(byte[] key, List<ClusterRequest<?>> batch) {
+    return sendToOwner(SlotHash.getSlot(key), batch, MAX_REDIRECTIONS)
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            batch.forEach(request -> request.result().completeExceptionally(failure));
+          }
+        })
+        .toCompletableFuture();
   }
 
-  private static String redirection(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof RedisCommandExecutionException
-        ? String.valueOf(cause.getMessage())
-        : "";
+  private CompletionStage<Void> sendToOwner(
+      int slot, List<ClusterRequest<?>> batch, int redirectionsLeft) {
+    TrackingConnection owner = topology.ownerOf(slot);
+    if (owner == null) {
+      return CompletableFuture.failedFuture(topology.unknownOwner(slot));
+    }
+    return owner
+        .send(connection -> pipeline(batch, connection, _ -> {}))
+        .exceptionally(failure -> batch.stream().<Attempt<?>>map(r -> r.failed(failure)).toList())
+        .thenCompose(attempts -> settle(slot, owner, attempts, redirectionsLeft));
+  }
+
+  /** Delivers the outcomes up to the first redirected request, and sends the others again. */
+  private CompletionStage<Void> settle(
+      int slot, TrackingConnection owner, List<Attempt<?>> attempts, int redirectionsLeft) {
+    for (int i = 0; i < attempts.size(); i++) {
+      Attempt<?> attempt = attempts.get(i);
+      String error = attempt.errorReply();
+      // A link is closed with its requests in flight when its server loses its last slot.
+      boolean isCutOff = attempt.failure() != null && error.isEmpty() && owner.isClosed();
+      if (redirectionsLeft == 0
+          || !(isCutOff || error.startsWith("MOVED ") || error.startsWith("ASK "))) {
+        attempt.deliver();
+        continue;
+      }
+      List<ClusterRequest<?>> rest =
+          attempts.stream().skip(i).<ClusterRequest<?>>map(Attempt::request).toList();
+      if (error.startsWith("ASK ")) {
+        return ask(addressIn(error, owner), rest)
+            .thenCompose(next -> settle(slot, owner, next, redirectionsLeft - 1));
+      }
+      // The owner learns of a move before the other servers do.
+      return topology
+          .refreshFrom(owner)
+          .exceptionallyCompose(
+              _ -> owner.isClosed() ? CompletableFuture.completedFuture(null) : topology.refresh())
+          .thenCompose(_ -> sendToOwner(slot, rest, redirectionsLeft - 1));
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Parses a redirection such as {@code ASK 3999 127.0.0.1:6381}. */
+  private RedisURI addressIn(String redirection, TrackingConnection source) {
+    int colon = redirection.lastIndexOf(':');
+    String host = redirection.substring(redirection.lastIndexOf(' ') + 1, colon);
+    return topology.uriOf(host, Integer.parseInt(redirection.substring(colon + 1)), source);
   }
 
   /**
-   * Sends a request to the server that is importing a slot, after an {@code ASK} redirection.
-   * {@code ASKING} applies to the next command on its connection only, so this uses a connection of
-   * its own, which is closed after the response. That connection is not tracked, so a value read
-   * here must not be cached locally (see {@link RedisStore#get}).
+   * Sends requests to the server that is importing a slot, after an {@code ASK} redirection. {@code
+   * ASKING} applies to the next command on its connection only, so this uses a connection of its
+   * own, which is closed after the responses. That connection is not tracked, so a value read here
+   * must not be cached locally (see {@link RedisStore#get}).
    */
-  @SuppressWarnings("FutureReturnValueIgnored") // only the responses to the request matter
-  private <T> CompletionStage<T> ask(
-      String address, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
-    int colon = address.lastIndexOf(':');
-    RedisURI uri =
-        uriOf(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+  @SuppressWarnings("FutureReturnValueIgnored") // only the responses to the requests matter
+  private CompletionStage<List<Attempt<?>>> ask(RedisURI importer, List<ClusterRequest<?>> batch) {
     return client
-        .connectAsync(ByteArrayCodec.INSTANCE, uri)
-        .thenCompose(connection -> {
-          connection.async().asking();
-          return request
-              .apply(connection.async())
-              .whenComplete((response, failure) -> connection.closeAsync());
-        });
+        .connectAsync(ByteArrayCodec.INSTANCE, importer)
+        .thenCompose(connection ->
+            pipeline(batch, connection.async(), RedisAsyncCommands::asking)
+                .whenComplete((attempts, failure) -> connection.closeAsync()));
   }
 
-  private <T> CompletionStage<T> sendToOwner(
-      int slot, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
-    TrackingConnection owner = owners[slot];
-    return owner == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("no owner of slot " + slot))
-        : owner.send(request);
-  }
-
-  /** Reads the topology from the first server that is up and knows it, and applies it. */
-  private CompletionStage<Void> refreshTopology() {
-    CompletionStage<Void> read =
-        CompletableFuture.failedFuture(new IllegalStateException("no server of the cluster"));
-    for (TrackingConnection link : topologySources()) {
-      if (link.isUp()) {
-        read = read.exceptionallyCompose(failure -> refreshTopology(link));
-      }
+  /** Sends requests in order, without waiting in between, and returns their outcomes. */
+  private static CompletionStage<List<Attempt<?>>> pipeline(
+      List<ClusterRequest<?>> batch,
+      RedisAsyncCommands<byte[], byte[]> connection,
+      Consumer<RedisAsyncCommands<byte[], byte[]>> beforeEach) {
+    List<CompletableFuture<? extends Attempt<?>>> attempts = new ArrayList<>();
+    for (ClusterRequest<?> request : batch) {
+      beforeEach.accept(connection);
+      attempts.add(request.attempt(connection));
     }
-    return read;
-  }
-
-  private CompletionStage<Void> refreshTopology(TrackingConnection link) {
-    return link.send(RedisAsyncCommands::clusterSlots)
-        .thenAccept(slots -> {
-          if (slots.isEmpty()) {
-            throw new IllegalStateException(
-                link + " knows no slots: it is not part of a cluster yet");
-          }
-          apply(ClusterSlotsParser.parse((List<?>) decodeStrings(slots)));
-        });
-  }
-
-  /** Converts the byte arrays in a response to strings, as the parser requires. */
-  private static Object decodeStrings(Object response) {
-    if (response instanceof List<?> list) {
-      return list.stream().map(ClusterRoutes::decodeStrings).toList();
-    }
-    return response instanceof byte[] bytes ? new String(bytes, US_ASCII) : response;
-  }
-
-  private List<TrackingConnection> topologySources() {
-    List<TrackingConnection> all = new ArrayList<>(links());
-    all.addAll(seedLinks);
-    return all;
-  }
-
-  private void apply(List<ClusterSlotRange> ranges) {
-    lock.lock();
-    try {
-      if (closed) {
-        return;
-      }
-      @Nullable TrackingConnection[] next = new TrackingConnection[SlotHash.SLOT_COUNT];
-      Set<String> addresses = new HashSet<>();
-      for (ClusterSlotRange range : ranges) {
-        RedisURI address = range.getUpstream().getUri();
-        String name = address.getHost() + ":" + address.getPort();
-        addresses.add(name);
-        Arrays.fill(next, range.getFrom(), range.getTo() + 1, linkTo(name, address));
-      }
-      if (Arrays.equals(next, owners)) {
-        return;
-      }
-      owners = next;
-      // Null invalidates all keys.
-      states.invalidated(null);
-      for (String name : List.copyOf(links.keySet())) {
-        if (!addresses.contains(name)) {
-          close(links.remove(name));
-        }
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private TrackingConnection linkTo(String name, RedisURI address) {
-    return links.computeIfAbsent(
-        name,
-        absent -> {
-          RedisURI uri = uriOf(address.getHost(), address.getPort());
-          TrackingConnection link =
-              new TrackingConnection(client, uri, scheduler, heartbeatMillis, states);
-          link.open();
-          return link;
-        });
-  }
-
-  /** Returns another address with the same credentials and options. */
-  private RedisURI uriOf(String host, int port) {
-    RedisURI uri = RedisURI.builder(seed).build();
-    uri.setHost(host);
-    uri.setPort(port);
-    return uri;
-  }
-
-  private void close(@Nullable TrackingConnection link) {
-    if (link != null) {
-      link.close();
-      states.forget(link);
-    }
+    return CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> attempts.stream().<Attempt<?>>map(CompletableFuture::resultNow).toList());
   }
 
   @Override
-  public Collection<TrackingConnection> links() {
-    lock.lock();
-    try {
-      return List.copyOf(links.values());
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  @Override
-  public boolean isComplete() {
-    return !Arrays.asList(owners).contains(null);
+  public CompletionStage<List<byte[]>> keys(KeyScanArgs selection) {
+    return new ClusterScan(topology, selection).run();
   }
 
   @Override
   public void stop() {
-    ScheduledFuture<?> heartbeatTask = heartbeats;
-    if (heartbeatTask != null) {
-      heartbeatTask.cancel(false);
-    }
-    lock.lock();
-    try {
-      closed = true;
-      links.values().forEach(TrackingConnection::stop);
-    } finally {
-      lock.unlock();
-    }
-    seedLinks.forEach(TrackingConnection::stop);
+    topology.stop();
   }
 }

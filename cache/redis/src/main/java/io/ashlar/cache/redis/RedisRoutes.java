@@ -1,7 +1,7 @@
 package io.ashlar.cache.redis;
 
+import io.lettuce.core.KeyScanArgs;
 import io.lettuce.core.api.async.RedisAsyncCommands;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -15,17 +15,12 @@ interface RedisRoutes {
    */
   CompletionStage<?> open();
 
-  /** Sends a request about a key to the server that owns it. */
+  /** Sends a request about a key to the server that owns it, after the earlier ones of that key. */
   <T> CompletionStage<T> send(
       byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request);
 
-  /** Returns one link for each server that owns keys. */
-  Collection<TrackingConnection> links();
-
-  /** Returns whether the owner of every key is known. */
-  default boolean isComplete() {
-    return true;
-  }
+  /** Returns all selected keys that exist throughout the search, some of them possibly twice. */
+  CompletionStage<List<byte[]>> keys(KeyScanArgs selection);
 
   /** Stops opening connections. The client closes those that are open. */
   void stop();
@@ -48,8 +43,8 @@ interface RedisRoutes {
       }
 
       @Override
-      public Collection<TrackingConnection> links() {
-        return List.of(link);
+      public CompletionStage<List<byte[]>> keys(KeyScanArgs selection) {
+        return link.keys(selection);
       }
 
       @Override

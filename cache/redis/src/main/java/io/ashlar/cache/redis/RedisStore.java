@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.cache.concurrent.Blocking;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyScanArgs;
-import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.ScanCursor;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.SocketOptions;
@@ -17,7 +15,6 @@ import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.protocol.ProtocolVersion;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -44,10 +41,11 @@ import org.slf4j.LoggerFactory;
  * <p>Changes are reported by Redis's own tracking ({@code CLIENT TRACKING}, in RESP3), so other
  * programs may change the keys with any command except {@code SWAPDB}, which Redis does not report.
  * Redis enforces the time to live, with millisecond precision. {@link TrackingConnection} explains
- * how lost connections are handled, and {@link ClusterRoutes} how moved slots are handled. There is
- * one case to prepare for: an old primary may be cut off from its Sentinels but not from this
- * process, which then continues to use it until the Sentinels reach it again. Set {@code
- * min-replicas-to-write}, so that at least it accepts no writes meanwhile.
+ * how lost connections are handled, and {@link ClusterRoutes} how moved slots are handled.
+ *
+ * <p>A failover can lose the latest puts and invalidations, because Redis replicates
+ * asynchronously. An old primary that is cut off from its Sentinels, but not from this process,
+ * stays in use until they name another one.
  *
  * <p>Thread-safe. Requires {@code io.lettuce:lettuce-core}, which is an optional dependency of this
  * module.
@@ -112,13 +110,12 @@ public final class RedisStore extends RemoteStore {
             .socketOptions(SocketOptions.builder().connectTimeout(CONNECT_TIMEOUT).build())
             .build());
     long heartbeatMillis = options.heartbeat.toMillis();
-    for (RedisURI uri : options.uris) {
-      uri.setTimeout(CONNECT_TIMEOUT);
-      uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(CONNECT_TIMEOUT));
-    }
+    options.uris.forEach(uri -> uri.setTimeout(CONNECT_TIMEOUT));
     routes =
         options.cluster
-            ? new ClusterRoutes(client, options.uris, scheduler, heartbeatMillis, states)
+            ? new ClusterRoutes(
+                client,
+                new ClusterTopology(client, options.uris, scheduler, heartbeatMillis, states))
             : RedisRoutes.single(
                 new TrackingConnection(
                     client, options.uris.get(0), scheduler, heartbeatMillis, states));
@@ -301,33 +298,13 @@ public final class RedisStore extends RemoteStore {
   }
 
   @Override
-  CompletionStage<List<byte[]>> keys(int maxKeys) {
+  CompletionStage<List<byte[]>> keys() {
     if (isClosed) {
       return CompletableFuture.failedFuture(new IllegalStateException("closed"));
     }
-    CompletionStage<List<byte[]>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    if (!routes.isComplete()) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("some slots of the cluster have no known owner"));
-    }
-    for (TrackingConnection link : routes.links()) {
-      all = all.thenCompose(found -> scan(link, ScanCursor.INITIAL, maxKeys, found));
-    }
-    return all;
-  }
-
-  private CompletionStage<List<byte[]>> scan(
-      TrackingConnection link, ScanCursor cursor, int maxKeys, List<byte[]> found) {
-    if (found.size() >= maxKeys || cursor.isFinished()) {
-      return CompletableFuture.completedFuture(found);
-    }
-    return link.send(commands -> commands.scan(cursor, prefixScanArgs()))
-        .thenCompose((KeyScanCursor<byte[]> next) -> {
-          next.getKeys().stream()
-              .limit(maxKeys - found.size())
-              .forEach(key -> found.add(withoutPrefix(key)));
-          return scan(link, next, maxKeys, found);
-        });
+    return routes
+        .keys(prefixScanArgs())
+        .thenApply(keys -> keys.stream().map(this::withoutPrefix).toList());
   }
 
   /** Returns arguments that select all string values whose key has the prefix. */

@@ -80,12 +80,11 @@ abstract class RemoteStore implements AutoCloseable {
   }
 
   /**
-   * Returns some of the keys that have a value.
+   * Returns the keys that have a value. One that is added or removed meanwhile may be missing.
    *
-   * @param maxKeys the maximum number of keys
    * @return a stage with the keys, in unspecified order; a key may occur twice
    */
-  abstract CompletionStage<List<byte[]>> keys(int maxKeys);
+  abstract CompletionStage<List<byte[]>> keys();
 
   /** Closes the store. Later requests fail. Idempotent; returns within a bounded time. */
   @Override

@@ -434,7 +434,8 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * key with its {@linkplain RedisStoreBuilder#prefix prefix}. Values that are put meanwhile may
    * stay.
    *
-   * @throws RemoteStoreException if the remote level fails; some values may have been removed
+   * @throws RemoteStoreException if the remote level fails, or if a slot of a cluster stays in
+   *     migration; some values may have been removed
    * @throws IllegalStateException if the store has no prefix that ends with a delimiter
    */
   public void invalidateAll() {
@@ -446,7 +447,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
               + " could delete the keys of other applications; give its store a prefix that ends with a delimiter, such as \"users:\"");
     }
     try {
-      List<byte[]> keys = await(remote.keys(Integer.MAX_VALUE).toCompletableFuture());
+      List<byte[]> keys = await(remote.keys().toCompletableFuture());
       for (int from = 0; from < keys.size(); from += MAX_IN_FLIGHT) {
         CompletableFuture<?>[] removals =
             keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT)).stream()

@@ -1,16 +1,18 @@
 package io.ashlar.cache.redis;
 
-import io.lettuce.core.ConnectionFuture;
+import io.lettuce.core.KeyScanArgs;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanCursor;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.api.push.PushMessage;
 import io.lettuce.core.codec.ByteArrayCodec;
-import java.net.SocketAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,10 +40,17 @@ import org.slf4j.LoggerFactory;
  * So it is pinged at every heartbeat and closed if there is no response within the command timeout.
  * Invalidations arrive on the same connection and in order: a client that has received a response
  * has also received every invalidation sent before it.
+ *
+ * <p><b>Sentinel.</b> After a planned failover, the former primary stays writable for about ten
+ * seconds, and then discards what it has acknowledged meanwhile. So the link keeps asking for the
+ * primary; unlike a subscription, a poll cannot miss an announcement. Lettuce's {@code
+ * MasterReplica} connection follows Sentinel too, but it hides the connection on which tracking
+ * must be enabled.
  */
 final class TrackingConnection {
   private static final Logger LOG = LoggerFactory.getLogger(TrackingConnection.class);
   private static final long INITIAL_BACKOFF_MILLIS = 20;
+  private static final long SENTINEL_POLL_MILLIS = 250;
 
   /**
    * Receives the events of a link. Calls of {@link #down} and {@link #up} alternate, beginning with
@@ -62,6 +71,9 @@ final class TrackingConnection {
   private final long heartbeatMillis;
   private final Owner owner;
   private final ScheduledExecutorService scheduler;
+
+  /** Null unless the address names Sentinels instead of a server. */
+  private final @Nullable Sentinels sentinels;
 
   /**
    * The connection in use. The thread that removes it also reports that the link is down and opens
@@ -86,8 +98,8 @@ final class TrackingConnection {
    */
   private volatile boolean isDemoted;
 
-  /** The address of the latest connection. */
-  private volatile @Nullable SocketAddress address;
+  /** The primary that a Sentinel has named for the latest connection. */
+  private volatile @Nullable InetSocketAddress primary;
 
   private volatile @Nullable ScheduledFuture<?> heartbeats;
   private volatile boolean closed;
@@ -103,6 +115,7 @@ final class TrackingConnection {
     this.scheduler = scheduler;
     this.heartbeatMillis = heartbeatMillis;
     this.owner = owner;
+    sentinels = uri.getSentinels().isEmpty() ? null : new Sentinels(client, uri);
   }
 
   /** Starts to connect. Returns a stage that completes with the first attempt. */
@@ -111,8 +124,8 @@ final class TrackingConnection {
     heartbeats =
         scheduler.scheduleWithFixedDelay(
             this::sendHeartbeat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
-    if (!uri.getSentinels().isEmpty()) {
-      new SentinelWatch(client, uri, this::leaveUnlessAt).start(scheduler);
+    if (sentinels != null) {
+      followFailovers(sentinels);
     }
     connect(INITIAL_BACKOFF_MILLIS);
     return firstAttempt;
@@ -123,13 +136,11 @@ final class TrackingConnection {
     if (closed) {
       return;
     }
-    ConnectionFuture<StatefulRedisConnection<byte[], byte[]>> attempt =
-        client.connectAsync(ByteArrayCodec.INSTANCE, uri);
-    attempt
+    serverUri()
+        .thenCompose(server -> client.connectAsync(ByteArrayCodec.INSTANCE, server))
         .thenCompose(this::enableTracking)
         .whenComplete((connection, failure) -> {
           if (failure == null) {
-            address = attempt.getRemoteAddress();
             use(connection);
             firstAttempt.complete(true);
             return;
@@ -141,6 +152,18 @@ final class TrackingConnection {
             scheduler.schedule(
                 () -> connect(nextBackoffMillis), backoffMillis, TimeUnit.MILLISECONDS);
           }
+        });
+  }
+
+  private CompletionStage<RedisURI> serverUri() {
+    if (sentinels == null) {
+      return CompletableFuture.completedFuture(uri);
+    }
+    return sentinels
+        .primary()
+        .thenApply(named -> {
+          primary = named;
+          return sentinels.uriOf(named);
         });
   }
 
@@ -217,15 +240,26 @@ final class TrackingConnection {
     }
   }
 
-  /** Drops a connection to another server than the primary, and returns whether there was none. */
-  private boolean leaveUnlessAt(SocketAddress primary) {
+  /** Keeps asking for the primary, and drops a connection that leads to another server. */
+  private void followFailovers(Sentinels sentinels) {
     StatefulRedisConnection<byte[], byte[]> connection = current.get();
-    // Like the answer from which the connection was made, the address is not resolved.
-    if (connection == null || primary.equals(address)) {
-      return true;
-    }
-    drop(connection);
-    return false;
+    Object _ =
+        sentinels
+            .primary()
+            .whenComplete((named, failure) -> {
+              if (failure != null) {
+                LOG.debug("no Sentinel of {} has named the primary", uri, failure);
+              } else if (connection != null && !named.equals(primary)) {
+                drop(connection);
+              }
+              if (!closed) {
+                Object _ =
+                    scheduler.schedule(
+                        () -> followFailovers(sentinels),
+                        SENTINEL_POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
+              }
+            });
   }
 
   private void onPushMessage(PushMessage message) {
@@ -233,6 +267,10 @@ final class TrackingConnection {
       List<Object> content = message.getContent(ByteArrayCodec.INSTANCE::decodeKey);
       owner.invalidated((List<?>) content.get(1));
     }
+  }
+
+  String host() {
+    return uri.getHost();
   }
 
   boolean isUp() {
@@ -251,12 +289,31 @@ final class TrackingConnection {
         });
   }
 
+  /** Returns the selected keys of this server, some of them possibly twice. */
+  CompletionStage<List<byte[]>> keys(KeyScanArgs selection) {
+    return scan(ScanCursor.INITIAL, selection, new ArrayList<>());
+  }
+
+  private CompletionStage<List<byte[]>> scan(
+      ScanCursor cursor, KeyScanArgs selection, List<byte[]> found) {
+    return send(commands -> commands.scan(cursor, selection))
+        .thenCompose(page -> {
+          found.addAll(page.getKeys());
+          return page.isFinished()
+              ? CompletableFuture.completedFuture(found)
+              : scan(page, selection, found);
+        });
+  }
+
   /** Stops opening connections. */
   void stop() {
     closed = true;
     ScheduledFuture<?> heartbeatTask = heartbeats;
     if (heartbeatTask != null) {
       heartbeatTask.cancel(false);
+    }
+    if (sentinels != null) {
+      sentinels.close();
     }
     fail(new IllegalStateException("closed"));
   }

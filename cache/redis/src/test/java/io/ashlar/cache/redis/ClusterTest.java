@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.cache.Cache;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.cluster.SlotHash;
+import java.lang.Thread.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,17 +137,71 @@ class ClusterTest {
         });
   }
 
+  /**
+   * While one server holds up the search, two slots change places between the others. Whatever the
+   * order of the search is, one of the three turns moves a key to a server that it has passed.
+   */
+  @Test
+  void invalidateAllFindsKeysThatMoveToAServerThatItHasScanned() throws Exception {
+    servers.forEach(server -> Commands.to(server).configSet("cluster-node-timeout", "60000"));
+    RedisStore store =
+        RedisStore.builder(servers.get(0).uri())
+            .prefix("p:")
+            .cluster()
+            .timeout(RedisServer.TIME_LIMIT)
+            .connect();
+    try (var prices = TieredCache.of(Cache.builder().maximumSize(100), store, new Texts())) {
+      for (int turn = 0; turn < 3; turn++) {
+        int one = (turn + 1) % 3;
+        int other = (turn + 2) % 3;
+        List<String> keys = List.of(keyOf(one, turn), keyOf(other, turn));
+        keys.forEach(key -> prices.put(key, "old"));
+        servers.get(turn).suspend();
+        FutureTask<?> clearing = new FutureTask<>(prices::invalidateAll, true);
+        Thread caller = Thread.ofPlatform().start(clearing);
+        await().atMost(RedisServer.TIME_LIMIT).until(() -> caller.getState() != State.RUNNABLE);
+
+        move("p:" + keys.get(0), servers.get(one), servers.get(other));
+        move("p:" + keys.get(1), servers.get(other), servers.get(one));
+        servers.get(turn).resume();
+        clearing.get();
+
+        assertThat(servers).allMatch(server -> Commands.to(server).dbsize() == 0);
+      }
+    }
+  }
+
+  /** Returns a key whose slot has been on a server from the start. */
+  private static String keyOf(int server, int turn) {
+    return IntStream.iterate(1_000 * turn, i -> i + 1)
+        .mapToObj(Integer::toString)
+        .filter(key -> SlotHash.getSlot("p:" + key) * 3 / SlotHash.SLOT_COUNT == server)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void move(String key, RedisServer from, RedisServer to) {
+    int slot = SlotHash.getSlot(key);
+    var source = Commands.to(from);
+    var target = Commands.to(to);
+    target.clusterSetSlotImporting(slot, source.clusterMyId());
+    source.clusterSetSlotMigrating(slot, target.clusterMyId());
+    source.migrate("127.0.0.1", to.port(), key, 0, 10_000);
+    target.clusterSetSlotNode(slot, target.clusterMyId());
+    source.clusterSetSlotNode(slot, target.clusterMyId());
+  }
+
   @Test
   void listsKeysRightAfterConnectingButNotWithoutATopology() {
     Commands.to(servers.get(0)).set(OF_FIRST, "1");
     RedisStoreBuilder builder =
         RedisStore.builder(servers.get(0).uri()).cluster().timeout(RedisServer.TIME_LIMIT);
     try (RedisStore store = builder.connect()) {
-      assertThat(store.keys(10).toCompletableFuture().join()).hasSize(1);
+      assertThat(store.keys().toCompletableFuture().join()).hasSize(1);
     }
     servers.get(0).kill();
     try (RedisStore store = builder.connect()) {
-      assertThatThrownBy(store.keys(10).toCompletableFuture()::join)
+      assertThatThrownBy(store.keys().toCompletableFuture()::join)
           .hasMessageContaining("no known owner");
     }
   }

@@ -2,6 +2,7 @@ package io.ashlar.cache.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lettuce.core.RedisURI;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,9 +12,11 @@ class ConnectionStateTrackerTest {
   private final ConnectionStateTracker states = new ConnectionStateTracker();
 
   /** Never opened: here a link is no more than a name. */
-  private final TrackingConnection one = new TrackingConnection(null, null, null, 1, states);
+  private final TrackingConnection one =
+      new TrackingConnection(null, new RedisURI(), null, 1, states);
 
-  private final TrackingConnection two = new TrackingConnection(null, null, null, 1, states);
+  private final TrackingConnection two =
+      new TrackingConnection(null, new RedisURI(), null, 1, states);
 
   private final class Ears implements RemoteListener {
     @Override

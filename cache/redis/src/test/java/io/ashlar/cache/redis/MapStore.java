@@ -98,10 +98,8 @@ final class MapStore extends RemoteStore {
   }
 
   @Override
-  public CompletionStage<List<byte[]>> keys(int most) {
-    return respond(
-        "keys",
-        () -> values.keySet().stream().limit(most).map(key -> key.getBytes(UTF_8)).toList());
+  public CompletionStage<List<byte[]>> keys() {
+    return respond("keys", () -> values.keySet().stream().map(key -> key.getBytes(UTF_8)).toList());
   }
 
   @Override

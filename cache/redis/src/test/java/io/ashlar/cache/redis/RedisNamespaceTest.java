@@ -59,10 +59,10 @@ class RedisNamespaceTest {
       users.close();
 
       assertThat(items.get(KEY).toCompletableFuture().join()).isNull();
-      assertThat(invoices.keys(10).toCompletableFuture().join()).isEmpty();
+      assertThat(invoices.keys().toCompletableFuture().join()).isEmpty();
       assertThat(events).containsExactly("users:7");
       assertThat(users.get(KEY)).isCompletedExceptionally();
-      assertThat(users.keys(10)).isCompletedExceptionally();
+      assertThat(users.keys()).isCompletedExceptionally();
     }
   }
 

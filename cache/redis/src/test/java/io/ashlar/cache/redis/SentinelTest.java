@@ -8,10 +8,12 @@ import io.ashlar.cache.Cache;
 import io.ashlar.testkit.redis.RedisServer;
 import io.ashlar.testkit.redis.SentinelGroup;
 import io.lettuce.core.RedisException;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -89,20 +91,50 @@ class SentinelTest {
   }
 
   @Test
-  void putsFollowAPlannedFailover() {
-    try (SentinelGroup group = SentinelGroup.startOrSkip();
-        TieredCache<String, String> cache =
-            TieredCache.of(
-                Cache.builder().maximumSize(100),
-                RedisStore.builder(group.uri()).prefix("p:").connect(),
-                new Texts())) {
-      List<Integer> acknowledged =
-          group.failOverDuring(
-              number -> catchThrowable(() -> cache.put("k" + number, "v")) == null);
+  void putsFollowAPlannedFailoverWithTheUserOfSentinelsManual() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip()) {
+      group.addApplicationUser("app", "secret");
+      RedisURI uri = RedisURI.create(group.uri());
+      uri.getSentinels().getFirst().setAuthentication("app", "secret");
 
-      RedisCommands<String, String> promoted = Commands.to(group.replica());
-      assertThat(acknowledged).allMatch(number -> promoted.exists("p:k" + number) == 1);
+      try (TieredCache<String, String> cache = cacheAt(uri)) {
+        assertAllSurvive(group, group.failOverDuring(putInto(cache)));
+      }
     }
+  }
+
+  @Test
+  void putsFollowAPlannedFailoverWhileTheFirstSentinelHangs() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip()) {
+      RedisServer first = group.addSentinel();
+      try (TieredCache<String, String> cache = cacheAt(RedisURI.create(group.uri()))) {
+        first.suspend();
+
+        assertAllSurvive(group, group.failOverDuring(putInto(cache)));
+      }
+    }
+  }
+
+  @Test
+  void noPutIsLostIfTheOperatorPausesWritesBeforeTheFailover() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip();
+        TieredCache<String, String> cache = cacheAt(RedisURI.create(group.uri()))) {
+      assertAllSurvive(group, group.pauseAndFailOverDuring(putInto(cache)));
+    }
+  }
+
+  private static TieredCache<String, String> cacheAt(RedisURI uri) {
+    RedisStore store = RedisStore.builder(List.of(uri)).prefix("p:").connect();
+    return TieredCache.of(Cache.builder().maximumSize(100), store, new Texts());
+  }
+
+  private static IntPredicate putInto(TieredCache<String, String> cache) {
+    return number -> catchThrowable(() -> cache.put("k" + number, "v")) == null;
+  }
+
+  private static void assertAllSurvive(SentinelGroup group, List<Integer> acknowledged) {
+    RedisCommands<String, String> promoted = Commands.to(group.replica());
+    assertThat(acknowledged).allMatch(number -> promoted.exists("p:k" + number) == 1);
   }
 
   /** The sentinels end the connections of a replica while they promote it. */

@@ -153,9 +153,8 @@ final class SimulatedStore extends RemoteStore {
   }
 
   @Override
-  public CompletionStage<List<byte[]>> keys(int most) {
-    return send(
-        sender -> redis.keys().stream().limit(most).map(key -> key.getBytes(UTF_8)).toList());
+  public CompletionStage<List<byte[]>> keys() {
+    return send(sender -> redis.keys().stream().map(key -> key.getBytes(UTF_8)).toList());
   }
 
   @Override

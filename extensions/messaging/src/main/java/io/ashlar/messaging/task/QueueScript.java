@@ -18,18 +18,14 @@ import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
-import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +40,9 @@ final class QueueScript {
 
   private static final String SOURCE = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+  private static final Duration SENTINEL_POLL_INTERVAL = Duration.ofMillis(250);
 
-  private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
+  private final Primary primary;
   private final Loop failovers;
   private final String sha1;
   private final String name;
@@ -56,19 +53,27 @@ final class QueueScript {
   private boolean isClosed;
 
   QueueScript(RedisClient redis, String name) {
-    this.connector = () -> redis.connect(ByteArrayCodec.INSTANCE);
     this.name = name;
-    StatefulRedisConnection<byte[], byte[]> first = connector.get();
+    primary = new Primary(redis);
+    StatefulRedisConnection<byte[], byte[]> first;
+    try {
+      first = primary.connect();
+    } catch (RuntimeException e) {
+      primary.close();
+      throw e;
+    }
     current = CompletableFuture.completedFuture(first);
     sha1 = first.async().digest(SOURCE);
 
     // 1 is the version of the format. The braces keep a queue's keys in one slot of a cluster.
     keys = new byte[][] {("ashlar:tasks:1:{" + name + "}").getBytes(UTF_8)};
-    failovers = new Loop("tasks-" + name + "-sentinel", new FailoverWatch(redis, this::reconnect));
+    failovers = new Loop("tasks-" + name + "-sentinel", this::followFailover);
   }
 
   void start() {
-    failovers.start();
+    if (primary.hasSentinels()) {
+      failovers.start();
+    }
   }
 
   /** The strings that an operation returns, to be read in order. */
@@ -162,7 +167,8 @@ final class QueueScript {
     if (current == null || current.isCompletedExceptionally()) {
       current =
           CompletableFuture.supplyAsync(
-              connector, task -> Threads.daemon("ashlar-tasks-" + name + "-connect", task).start());
+              primary::connect,
+              task -> Threads.daemon("ashlar-tasks-" + name + "-connect", task).start());
     }
     return current;
   }
@@ -176,15 +182,17 @@ final class QueueScript {
     }
   }
 
-  /**
-   * Makes further requests use a new connection. Those in flight may still finish, because the
-   * failover may concern another primary.
-   */
-  private synchronized void reconnect() {
+  /** Fails the requests in flight too, because the former primary would discard their writes. */
+  private long followFailover() {
+    if (primary.hasChanged()) {
+      disconnect();
+    }
+    return SENTINEL_POLL_INTERVAL.toNanos();
+  }
+
+  private synchronized void disconnect() {
     if (current != null) {
-      Executor later = CompletableFuture.delayedExecutor(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-      Object _ = current.thenComposeAsync(open -> open.closeAsync(), later);
-      current = null;
+      discard(current);
     }
   }
 
@@ -192,9 +200,8 @@ final class QueueScript {
     Loop.stop(List.of(failovers), Duration.ZERO);
     synchronized (this) {
       isClosed = true;
-      if (current != null) {
-        discard(current);
-      }
+      disconnect();
     }
+    primary.close();
   }
 }

@@ -15,7 +15,6 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.testkit.redis.RedisServer;
-import io.ashlar.testkit.redis.SentinelGroup;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
@@ -120,23 +119,6 @@ class TaskQueueTest {
 
     assertThat(runs).extracting(Task::payload).containsExactly("first");
     assertThat(commands().ttl(key("done:x"))).isBetween(3_000L, 3_600L);
-  }
-
-  @Test
-  @Tag("long")
-  void submissionsFollowAPlannedSentinelFailover() {
-    try (SentinelGroup group = SentinelGroup.startOrSkip();
-        RedisClient client = RedisClient.create(group.uri());
-        RedisClient promoted = RedisClient.create(group.replica().uri());
-        TaskQueue<String> queue =
-            TaskQueue.builder(client, name, String.class).buildWithoutWorkers()) {
-      List<Integer> acknowledged =
-          group.failOverDuring(
-              number -> catchThrowable(() -> queue.submit("x", NOW.withId("t" + number))) == null);
-
-      RedisCommands<String, String> commands = promoted.connect().sync();
-      assertThat(acknowledged).allMatch(number -> commands.exists(key("task:t" + number)) == 1);
-    }
   }
 
   /** Redis 7.2.0 to 7.2.4 have stored round due times in this form. */

@@ -1,33 +1,37 @@
 package io.ashlar.testkit.redis;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import io.ashlar.testkit.Eventually;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /** A primary, a replica and a Sentinel, for tests of a planned failover. Used by one thread. */
 public final class SentinelGroup implements AutoCloseable {
-  /** How long a client may take to follow Sentinel's announcement. */
+  /** How long a client may take to follow an announcement, for each Sentinel that it must ask. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private static final int REQUIRED_WRITES = 100;
+
+  /** The rights that Sentinel's documentation recommends for the user of an application. */
+  private static final String APPLICATION_RIGHTS =
+      "-@all +auth +client|getname +client|id +client|setname +command +hello +ping +role"
+          + " +sentinel|get-master-addr-by-name +sentinel|master +sentinel|myid +sentinel|replicas"
+          + " +sentinel|sentinels";
 
   private final RedisServer primary = RedisServer.startOrSkip();
   private final RedisServer replica =
       RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port()));
   private final RedisServer sentinel;
 
+  /** The Sentinels in the order in which clients ask them. */
+  private final List<RedisServer> sentinels = new ArrayList<>();
+
   private SentinelGroup() {
-    awaitReply(replica, "INFO replication", "master_link_status:up");
+    Resp.await(replica, "INFO replication", "master_link_status:up");
     sentinel = RedisServer.startSentinel(primary);
-    awaitReply(sentinel, "SENTINEL REPLICAS main", "master-link-status\r\n$2\r\nok");
+    sentinels.add(sentinel);
+    Resp.await(sentinel, "SENTINEL REPLICAS main", "master-link-status ok");
   }
 
   /**
@@ -41,7 +45,34 @@ public final class SentinelGroup implements AutoCloseable {
 
   /** {@return the address for clients, which begins with {@code redis-sentinel://}} */
   public String uri() {
-    return "redis-sentinel://127.0.0.1:" + sentinel.port() + "/0#main";
+    return sentinels.stream()
+        .map(each -> "127.0.0.1:" + each.port())
+        .collect(Collectors.joining(",", "redis-sentinel://", "/0#main"));
+  }
+
+  /**
+   * Starts another Sentinel, which comes first in {@link #uri} and takes no part in the failover.
+   *
+   * @return the new Sentinel, which a test may suspend
+   */
+  public RedisServer addSentinel() {
+    RedisServer added = RedisServer.startSentinel(primary);
+    sentinels.addFirst(added);
+    // Without a quorum, a busy machine cannot cause a failover.
+    sentinels.forEach(each -> Resp.await(each, "SENTINEL SET main quorum 99", "OK"));
+    return added;
+  }
+
+  /**
+   * Gives each Sentinel a user with only the rights that its documentation recommends for
+   * applications. Needs Redis 7 or newer.
+   *
+   * @param name the user's name
+   * @param password the user's password
+   */
+  public void addApplicationUser(String name, String password) {
+    String command = "ACL SETUSER " + name + " on >" + password + " " + APPLICATION_RIGHTS;
+    sentinels.forEach(each -> Resp.await(each, command, "OK"));
   }
 
   /** {@return the first primary} */
@@ -59,28 +90,57 @@ public final class SentinelGroup implements AutoCloseable {
    *
    * @param write makes the write with a given number, and returns whether it was acknowledged
    * @return the numbers of a hundred acknowledged writes, the first ones that began more than a
-   *     second after Sentinel had named the new primary
+   *     second for each Sentinel after the new primary was named
    */
   public List<Integer> failOverDuring(IntPredicate write) {
-    int number = 0;
-    boolean unused = write.test(number++);
-    awaitReply(sentinel, "SENTINEL FAILOVER main", "+OK");
+    boolean _ = write.test(0);
+    return failOver(write, new ArrayList<>());
+  }
+
+  /**
+   * Pauses the primary's writes, and then runs {@code SENTINEL FAILOVER} while a client writes.
+   * Call it once, instead of {@link #failOverDuring}. Needs Redis 6.2 or newer.
+   *
+   * @param write as for {@link #failOverDuring}
+   * @return the numbers of all acknowledged writes, from before the pause to after the failover
+   */
+  public List<Integer> pauseAndFailOverDuring(IntPredicate write) {
+    List<Integer> acknowledged = new ArrayList<>();
+    if (write.test(0)) {
+      acknowledged.add(0);
+    }
+    Resp.await(primary, "CLIENT PAUSE 30000 WRITE", "OK");
+    List<Integer> _ = failOver(write, acknowledged);
+    return acknowledged;
+  }
+
+  /**
+   * Adds each acknowledged write to a list, and returns those that began after the grace period.
+   */
+  private List<Integer> failOver(IntPredicate write, List<Integer> acknowledged) {
+    Resp.await(sentinel, "SENTINEL FAILOVER main", "OK");
     long limit = System.nanoTime() + RedisServer.TIME_LIMIT.toNanos();
     String port = Integer.toString(replica.port());
-    while (!ask(sentinel, "SENTINEL GET-MASTER-ADDR-BY-NAME main").contains(port)) {
+    int number = 1;
+    for (; !Resp.call(sentinel, "SENTINEL GET-MASTER-ADDR-BY-NAME main").contains(port); number++) {
       requireTimeLeft(limit);
-      unused = write.test(number++);
-    }
-    long graceEnd = System.nanoTime() + GRACE.toNanos();
-    List<Integer> acknowledged = new ArrayList<>();
-    for (; acknowledged.size() < REQUIRED_WRITES; number++) {
-      requireTimeLeft(limit);
-      boolean isLate = System.nanoTime() - graceEnd > 0;
-      if (write.test(number) && isLate) {
+      if (write.test(number)) {
         acknowledged.add(number);
       }
     }
-    return acknowledged;
+    long graceEnd = System.nanoTime() + GRACE.toNanos() * sentinels.size();
+    List<Integer> late = new ArrayList<>();
+    for (; late.size() < REQUIRED_WRITES; number++) {
+      requireTimeLeft(limit);
+      boolean isLate = System.nanoTime() - graceEnd > 0;
+      if (write.test(number)) {
+        acknowledged.add(number);
+        if (isLate) {
+          late.add(number);
+        }
+      }
+    }
+    return late;
   }
 
   private static void requireTimeLeft(long limit) {
@@ -89,29 +149,10 @@ public final class SentinelGroup implements AutoCloseable {
     }
   }
 
-  private static void awaitReply(RedisServer server, String command, String part) {
-    Eventually.eventually(() -> {
-      String reply = ask(server, command);
-      if (!reply.contains(part)) {
-        throw new AssertionError(server + " responds to " + command + " with " + reply);
-      }
-    });
-  }
-
-  private static String ask(RedisServer server, String command) {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-      socket.getOutputStream().write((command + "\r\n").getBytes(US_ASCII));
-      socket.setSoTimeout((int) RedisServer.TIME_LIMIT.toMillis());
-      byte[] reply = new byte[8_192];
-      return new String(reply, 0, Math.max(0, socket.getInputStream().read(reply)), US_ASCII);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Kills the servers and deletes their files. */
   @Override
   public void close() {
-    List.of(sentinel, replica, primary).forEach(RedisServer::close);
+    sentinels.forEach(RedisServer::close);
+    List.of(replica, primary).forEach(RedisServer::close);
   }
 }
