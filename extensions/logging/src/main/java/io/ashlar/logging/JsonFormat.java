@@ -40,21 +40,28 @@ final class JsonFormat {
   /** Escapes all line separators, so that no message can forge a line. */
   private static void quote(StringBuilder line, String text) {
     line.append('"');
+    int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      switch (c) {
-        case '"', '\\' -> line.append('\\').append(c);
-        case '\n' -> line.append("\\n");
-        case '\t' -> line.append("\\t");
-        default -> {
-          if (Character.isISOControl(c) || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR) {
-            line.append("\\u").append(HexFormat.of().toHexDigits(c));
-          } else {
-            line.append(c);
-          }
+      if (needsEscape(c)) {
+        line.append(text.substring(copied, i)).append('\\');
+        switch (c) {
+          case '"', '\\' -> line.append(c);
+          case '\n' -> line.append('n');
+          case '\t' -> line.append('t');
+          default -> line.append('u').append(HexFormat.of().toHexDigits(c));
         }
+        copied = i + 1;
       }
     }
-    line.append('"');
+    line.append(text.substring(copied)).append('"');
+  }
+
+  private static boolean needsEscape(char c) {
+    return c == '"'
+        || c == '\\'
+        || Character.isISOControl(c)
+        || c == LINE_SEPARATOR
+        || c == PARAGRAPH_SEPARATOR;
   }
 }

@@ -158,13 +158,16 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
 
   private static void addTrace(Map<String, @Nullable Object> fields, Map<String, String> mdc) {
     String trace = mdc.getOrDefault("traceId", mdc.get("trace_id"));
-    Matcher parent = TRACEPARENT.matcher(String.valueOf(mdc.get("traceparent")));
+    String traceparent = mdc.get("traceparent");
     if (trace != null) {
       fields.put("trace.id", trace);
       fields.put("span.id", mdc.getOrDefault("spanId", mdc.get("span_id")));
-    } else if (parent.matches()) {
-      fields.put("trace.id", parent.group(1));
-      fields.put("span.id", parent.group(2));
+    } else if (traceparent != null) {
+      Matcher parent = TRACEPARENT.matcher(traceparent);
+      if (parent.matches()) {
+        fields.put("trace.id", parent.group(1));
+        fields.put("span.id", parent.group(2));
+      }
     }
   }
 

@@ -1,15 +1,13 @@
 package io.ashlar.logging;
 
+import io.ashlar.logging.TextMasker.Secret;
 import java.lang.reflect.Field;
-import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -26,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * because a log store rejects a field whose type has changed. Not thread-safe.
  */
 final class SecretFinder {
-  private record Secret(String key, String value) {}
-
   private final Secrets secrets;
   private final List<Secret> found = new ArrayList<>();
   private final Deque<Object> pending = new ArrayDeque<>();
@@ -47,14 +43,7 @@ final class SecretFinder {
     while (!finder.pending.isEmpty()) {
       finder.search(finder.pending.pop());
     }
-    // Longer values come first, because one secret can contain another.
-    finder.found.sort(Comparator.comparingInt(secret -> -secret.value.length()));
-    String masked = text;
-    for (Secret secret : finder.found) {
-      String label = text.contains(secret.key + "=" + secret.value) ? secret.key + "=" : "";
-      masked = masked.replace(label + secret.value, label + Secrets.MASK);
-    }
-    return masked;
+    return finder.found.isEmpty() ? text : TextMasker.mask(text, finder.found);
   }
 
   private static boolean hasParts(@Nullable Object value) {
@@ -67,7 +56,11 @@ final class SecretFinder {
   }
 
   private void enqueue(@Nullable Object value) {
-    if (value != null && hasParts(value) && visited.add(value)) {
+    boolean needsSearch =
+        value instanceof Record record
+            ? !secrets.fieldsToSearch(record).isEmpty()
+            : hasParts(value);
+    if (value != null && needsSearch && visited.add(value)) {
       pending.push(value);
     }
   }
@@ -79,19 +72,16 @@ final class SecretFinder {
       case Object[] elements -> Arrays.asList(elements).forEach(this::enqueue);
       case Optional<?> optional -> enqueue(optional.orElse(null));
       case Map.Entry<?, ?> entry -> searchField(entry.getKey(), entry.getValue());
-      default -> searchRecord(value);
+      default -> searchRecord((Record) value);
     }
   }
 
-  private void searchRecord(Object record) {
-    for (RecordComponent component : record.getClass().getRecordComponents()) {
+  private void searchRecord(Record record) {
+    for (Field field : secrets.fieldsToSearch(record)) {
       try {
-        Field field = record.getClass().getDeclaredField(component.getName());
-        field.setAccessible(true);
-        searchField(component.getName(), field.get(record));
-      } catch (ReflectiveOperationException | InaccessibleObjectException closedModule) {
-        Class<?> type = component.getType();
-        if (secrets.isSecret(component.getName(), null) || mayHaveParts(type)) {
+        searchField(field.getName(), field.get(record));
+      } catch (IllegalAccessException closedModule) {
+        if (secrets.isSecret(field.getName(), null) || mayHaveParts(field.getType())) {
           add(record.getClass().getSimpleName(), record);
           return;
         }

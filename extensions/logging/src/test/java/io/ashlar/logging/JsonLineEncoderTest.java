@@ -58,6 +58,22 @@ class JsonLineEncoderTest {
   }
 
   @Test
+  void secretsThatOverlapOrTouchBecomeOneMask() {
+    record Card(String token, String secret, String password) {
+      @Override
+      public String toString() {
+        return "card 1234567890 of ada";
+      }
+    }
+    Object[] arguments = {new Card("123456", "5678", "90")};
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger("a"), Level.INFO, "{}", null, arguments);
+
+    assertThat(Logs.JSON.readTree(encoder.encode(event)).get("message").asString())
+        .isEqualTo("card *** of ada");
+  }
+
+  @Test
   void textIsNotSearched() {
     assertThat(encode("password=hunter2", null).get("message").asString())
         .isEqualTo("password=hunter2");
