@@ -76,6 +76,15 @@ public final class Databases implements AutoCloseable {
     return Jdbc.with(source, connection -> Jdbc.string(connection, sql, values));
   }
 
+  /**
+   * Returns a counter of PostgreSQL's statistics, including all work so far. The pool must have
+   * only one connection, because each session publishes its own counts.
+   */
+  public static long statistic(HikariDataSource pool, String query) throws SQLException {
+    value(pool, "SELECT pg_stat_force_next_flush()");
+    return Long.parseLong(value(pool, query));
+  }
+
   /** Returns the first value of a query of the grammar. */
   public static String value(ShardedDatabase database, String sql, Object... values)
       throws SQLException {

@@ -152,9 +152,14 @@ public final class Jdbc {
         connection -> {
           String find =
               "SELECT 1 FROM pg_tables WHERE schemaname = 'ashlar_sharding' AND tablename = ?";
+          update(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
           if (!exists(connection, find, lastTable)) {
             update(connection, "SELECT pg_advisory_xact_lock(" + CREATE_TABLES_LOCK + ")");
-            execute(connection, "CREATE SCHEMA IF NOT EXISTS ashlar_sharding; " + ddl);
+            // Another process may have created them meanwhile. Its tables must get no further
+            // index.
+            if (!exists(connection, find, lastTable)) {
+              execute(connection, "CREATE SCHEMA IF NOT EXISTS ashlar_sharding; " + ddl);
+            }
           }
           return true;
         });

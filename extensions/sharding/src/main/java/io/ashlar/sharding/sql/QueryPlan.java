@@ -7,24 +7,18 @@ import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.cluster.Fence;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Jdbc;
-import io.ashlar.sharding.schema.Partitioning;
 import io.ashlar.sharding.schema.Table;
 import io.ashlar.sharding.sql.Select.Item;
-import io.ashlar.sharding.sql.Select.Operator;
 import io.ashlar.sharding.sql.Select.Test;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the shards of a query, and generates their SQL from its parsed parts. Immutable.
+ * Generates the SQL for the shards of a query from its parsed parts. Immutable.
  *
  * <p>A query for one shard runs there as a whole. On several shards, each returns <em>partial
  * rows</em>: its first {@code LIMIT} rows, or all of its groups, because any group can have more
@@ -64,50 +58,22 @@ final class QueryPlan {
     mergedOrder = orderBy(this::partialOf);
   }
 
-  /** Returns the shards that can have matching rows, and at least one. */
-  List<String> shards(ShardMap map) {
-    BitSet buckets = new BitSet();
-    buckets.set(0, Partitioning.BUCKETS);
-    for (Test test : select.tests()) {
-      List<?> keys = keysOf(test);
-      if (keys != null) {
-        int[] keyBuckets =
-            keys.stream().filter(Objects::nonNull).mapToInt(scope.table()::bucketOf).toArray();
-        // If PostgreSQL might convert a value in its own way, the test excludes no bucket.
-        if (Arrays.stream(keyBuckets).allMatch(bucket -> bucket >= 0)) {
-          buckets.and(Arrays.stream(keyBuckets).collect(BitSet::new, BitSet::set, BitSet::or));
-        }
-      }
-    }
-    return buckets.isEmpty() ? map.shards().subList(0, 1) : map.ownersOf(buckets);
-  }
-
-  /**
-   * Returns the shard keys to which a condition restricts the query, or null if it does not
-   * restrict them to a list.
-   */
-  private @Nullable List<?> keysOf(Test test) {
-    Value value = test.value();
-    if (value == null || !test.column().text().equals(scope.table().key())) {
-      return null;
-    } else if (test.operator() == Operator.EQUAL) {
-      return Collections.singletonList(value.content());
-    }
-    return test.operator() == Operator.ANY ? value.elements() : null;
+  Routing route(ShardMap map) {
+    return new Routing(select.tests(), scope.table(), map);
   }
 
   /** Returns the whole query, for a single shard. */
   Command whole(Cluster.View view) {
     Command command = new Command().add(clause("SELECT ", select.items(), QueryPlan::original));
-    addSource(command, view);
+    addSource(command, view, select.tests());
     return addLimit(command.add(orderBy(QueryPlan::reference)));
   }
 
-  /** Returns the query for the partial rows of one of several shards. */
-  Command partial(Cluster.View view) {
+  /** Returns the query for the partial rows of one of several shards, with its own tests. */
+  Command partial(Cluster.View view, List<Test> tests) {
     Command command =
         new Command().add(clause("SELECT ", partials, partial -> partial.expression() + "::text"));
-    addSource(command, view);
+    addSource(command, view, tests);
     boolean hasFirstRows = !select.isAggregated() && select.limit() != null;
     return hasFirstRows ? addLimit(command.add(orderBy(QueryPlan::reference))) : command;
   }
@@ -131,13 +97,13 @@ final class QueryPlan {
   }
 
   /** Adds FROM, WHERE and GROUP BY. Only the rows that the shard owns in the view pass. */
-  private void addSource(Command command, Cluster.View view) {
+  private void addSource(Command command, Cluster.View view, List<Test> tests) {
     command.add(" FROM " + scope.table().qualifiedName() + " t WHERE ");
     command.addWithParameter(Fence.VERSION_GUARD, view.version());
     if (!view.copies().isEmpty()) {
       command.add(" AND NOT " + scope.table().inBuckets(view.copies()));
     }
-    for (Test test : select.tests()) {
+    for (Test test : tests) {
       command.add(" AND " + reference(test.column()) + test.operator().before);
       if (test.value() != null) {
         command.add(test.value(), scope.column(test.column()).type());

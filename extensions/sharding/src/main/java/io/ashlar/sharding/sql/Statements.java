@@ -80,11 +80,14 @@ public final class Statements {
     Select select = new Parser(sql, parameters).select();
     ShardMap map = cluster.map();
     QueryPlan plan = new QueryPlan(select, Scope.of(select, cluster));
-    List<String> shards = plan.shards(map);
+    List<String> shards = plan.route(map).shards();
     Cluster.View view = cluster.viewOf(shards.get(0), map);
     return shards.size() == 1
         ? new Steps(shards, plan.whole(view).toString(), "")
-        : new Steps(shards, plan.partial(view).toString(), plan.merge(List.of()).toString());
+        : new Steps(
+            shards,
+            plan.partial(view, select.tests()).toString(),
+            plan.merge(List.of()).toString());
   }
 
   private <T extends @Nullable Object> List<T> run(Select select, Jdbc.RowMapper<T> mapper)
@@ -93,13 +96,14 @@ public final class Statements {
     for (int attempt = 0; attempt < Cluster.MAX_ATTEMPTS; attempt++) {
       ShardMap map = cluster.map(); // Before the catalog, which is then at least as new.
       QueryPlan plan = new QueryPlan(select, Scope.of(select, cluster));
-      List<String> shards = plan.shards(map);
+      Routing routing = plan.route(map);
+      List<String> shards = routing.shards();
       String first = shards.get(0);
       try {
         Command last =
             shards.size() == 1
                 ? plan.whole(cluster.viewOf(first, map))
-                : plan.merge(gather(plan, shards, map, deadline));
+                : plan.merge(gather(plan, routing, map, deadline));
         List<T> rows = read(first, last, 0, deadline, mapper);
         (shards.size() == 1 ? cluster.routed : cluster.scattered).increment();
         return rows;
@@ -122,11 +126,11 @@ public final class Statements {
    * waits for one pool while it occupies another.
    */
   private List<List<@Nullable String>> gather(
-      QueryPlan plan, List<String> shards, ShardMap map, @Nullable Deadline deadline)
+      QueryPlan plan, Routing routing, ShardMap map, @Nullable Deadline deadline)
       throws SQLException {
     List<Callable<List<List<@Nullable String>>>> tasks = new ArrayList<>();
-    for (String shard : shards) {
-      Command partial = plan.partial(cluster.viewOf(shard, map));
+    for (String shard : routing.shards()) {
+      Command partial = plan.partial(cluster.viewOf(shard, map), routing.testsOn(shard));
       tasks.add(() -> read(shard, partial, maxMergeRows + 1, deadline, Statements::texts));
     }
     List<List<@Nullable String>> rows = new ArrayList<>();

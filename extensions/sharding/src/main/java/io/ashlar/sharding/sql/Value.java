@@ -1,5 +1,8 @@
 package io.ashlar.sharding.sql;
 
+import static java.util.Objects.requireNonNull;
+
+import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,5 +27,21 @@ record Value(@Nullable Object content, boolean isLiteral) {
       case int[] array -> Arrays.stream(array).boxed().toList();
       case null, default -> null;
     };
+  }
+
+  /**
+   * Returns an array parameter with some of this one's {@link #elements}. It keeps the Java type,
+   * from which the driver derives the SQL type.
+   */
+  Value withElements(List<?> elements) {
+    if (content instanceof Collection) {
+      return new Value(elements, false);
+    }
+    Class<?> type = requireNonNull(content).getClass().getComponentType();
+    Object array = Array.newInstance(type, elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      Array.set(array, i, elements.get(i));
+    }
+    return new Value(array, false);
   }
 }

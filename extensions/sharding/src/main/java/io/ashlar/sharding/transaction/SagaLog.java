@@ -20,7 +20,9 @@ final class SagaLog {
         attempts int NOT NULL DEFAULT 0, failure text NOT NULL DEFAULT '', compensation_failure text NOT NULL DEFAULT '',
         due timestamptz NOT NULL, started timestamptz NOT NULL DEFAULT now(),
         PRIMARY KEY (name, id));
-      CREATE INDEX IF NOT EXISTS saga_due ON ashlar_sharding.saga (name, state, due)\
+      CREATE INDEX IF NOT EXISTS saga_due ON ashlar_sharding.saga (name, state, due);
+      CREATE INDEX IF NOT EXISTS saga_started ON ashlar_sharding.saga (name, started)
+        WHERE state IN ('RUNNING', 'COMPENSATING', 'STUCK')\
       """;
   private static final String COLUMNS =
       "id, payload, run, version, state, step, backward, attempts, failure, coalesce(steps[step + 1], ''), compensation_failure";
@@ -141,15 +143,18 @@ final class SagaLog {
 
   /**
    * Claims a saga that is due. It skips sagas with a different list of steps, which belong to
-   * another release of the application.
+   * another release of the application. The index is ordered by time only within one state, so each
+   * state gets a search of its own. One search for both would have to sort all sagas that are due.
    */
   Optional<Row> claim(Duration dueIn, List<String> skippedIds) throws SQLException {
     return one(
         """
         UPDATE ashlar_sharding.saga SET version = version + 1, due = %s WHERE (name, id) = (
-          SELECT name, id FROM ashlar_sharding.saga
-          WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING') AND due <= now() AND steps = ?::text[] AND id <> ALL(?)
-          ORDER BY due LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING %s\
+          SELECT name, id FROM (VALUES ('RUNNING'), ('COMPENSATING')) active (wanted), LATERAL (
+            SELECT name, id, due FROM ashlar_sharding.saga
+            WHERE name = ? AND state = wanted AND due <= now() AND steps = ?::text[] AND id <> ALL(?)
+            ORDER BY due LIMIT 1 FOR UPDATE SKIP LOCKED) oldest
+          ORDER BY due LIMIT 1) RETURNING %s\
         """
             .formatted(NOW_PLUS_MILLIS, COLUMNS),
         dueIn.toMillis(),
@@ -167,16 +172,27 @@ final class SagaLog {
         "state IN ('RUNNING', 'COMPENSATING', 'STUCK') ORDER BY state DESC, due LIMIT ?", limit);
   }
 
+  /**
+   * Counts the unfinished sagas that are older than an age, or that another release has left due
+   * for longer than a lease. Each half of the union has its own index, so waiting sagas are not
+   * read. The second half hides its states from the planner, which without statistics would use the
+   * partial index for it too.
+   */
   long countOverdue(Duration age, Duration lease) throws SQLException {
     String count =
         """
-        SELECT count(*) FROM ashlar_sharding.saga WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING', 'STUCK')
-          AND (started < %1$s OR steps <> ?::text[] AND due < %1$s)
+        SELECT count(*) FROM (
+          SELECT id FROM ashlar_sharding.saga
+          WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING', 'STUCK') AND started < %1$s
+          UNION SELECT id FROM ashlar_sharding.saga
+          WHERE name = ? AND state = ANY(ARRAY(VALUES ('RUNNING'), ('COMPENSATING'), ('STUCK')))
+            AND due < %1$s AND steps <> ?::text[]) overdue
         """
             .formatted(NOW_PLUS_MILLIS);
     return Long.parseLong(
         Jdbc.with(
-            database, c -> Jdbc.string(c, count, name, -age.toMillis(), steps, -lease.toMillis())));
+            database,
+            c -> Jdbc.string(c, count, name, -age.toMillis(), name, -lease.toMillis(), steps)));
   }
 
   List<Row> endedBefore(Duration age) throws SQLException {
