@@ -57,7 +57,12 @@ public final class Fixture implements AfterEachCallback {
   public HikariDataSource emptyDatabase() {
     String schema = unique("schema");
     HikariDataSource pool = own(new HikariDataSource());
-    pool.setJdbcUrl(PostgresServer.shared().jdbcUrl() + "&currentSchema=" + schema);
+    pool.setJdbcUrl(
+        PostgresServer.shared().jdbcUrl()
+            + "&currentSchema="
+            + schema
+            + "&ApplicationName="
+            + schema);
     pool.setMinimumIdle(0);
     pool.setMaximumPoolSize(12);
     try (Connection connection = DriverManager.getConnection(pool.getJdbcUrl())) {

@@ -100,13 +100,24 @@ final class ParkedKeys {
     reserved.remove(first.message().keyHash());
   }
 
+  /**
+   * Locks the key of a dead letter. Dead letters come in bursts that the statistics have not seen
+   * yet, so the SQL leaves the planner no choice: the array is computed first, from the index of
+   * the ids, and {@code num_nulls} keeps it from reading all dead letters by the index of the due
+   * times.
+   */
   private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
-    String key =
-        "SELECT p.key_hash FROM "
-            + JOIN_FIRST_MESSAGE
-            + " WHERE p.inbox = ? AND p.due_at IS NULL AND letter_id = ? ORDER BY p.failed_at LIMIT 1";
-    String condition = "due_at IS NULL AND key_hash = (" + key + ") FOR NO KEY UPDATE";
-    return lockFirst(connection, condition, group.id(), group.id(), id)
+    String condition =
+        """
+        num_nulls(due_at) = 1 AND key_hash = (
+          SELECT p.key_hash FROM %s
+          WHERE p.inbox = ? AND num_nulls(p.due_at) = 1 AND letter_id = ?
+            AND p.key_hash = ANY (ARRAY(SELECT key_hash FROM ashlar_inbox_held WHERE letter_id = ?))
+          ORDER BY p.failed_at LIMIT 1)
+        FOR NO KEY UPDATE
+        """
+            .formatted(JOIN_FIRST_MESSAGE);
+    return lockFirst(connection, condition, group.id(), group.id(), id, id)
         .filter(first -> first.message().letterId().equals(id));
   }
 

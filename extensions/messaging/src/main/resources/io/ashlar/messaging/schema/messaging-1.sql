@@ -172,6 +172,8 @@ CREATE TABLE ashlar_inbox_held (
   FOREIGN KEY (inbox, key_hash) REFERENCES ashlar_inbox_parked
 );
 CREATE INDEX ashlar_inbox_held_id ON ashlar_inbox_held (id_hash);
+-- A hash index, because an id can be too long for a B-tree. Older installations may lack it.
+CREATE INDEX ashlar_inbox_held_letter ON ashlar_inbox_held USING hash (letter_id);
 
 -- Advances a partition by compare-and-set, which locks it until the transaction ends.
 CREATE FUNCTION ashlar_inbox_advance(
