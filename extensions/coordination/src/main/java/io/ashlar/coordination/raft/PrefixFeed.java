@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A feed of the decoded entries below a key prefix. It first lists them, and then watches for
- * changes after the listing's revision.
+ * changes after the listing's revision. The watch starts only when the changes are requested, so a
+ * lookup costs one query.
  */
 final class PrefixFeed<T> implements Feed<List<T>> {
   private final ReplicatedMap map;
@@ -25,6 +26,7 @@ final class PrefixFeed<T> implements Feed<List<T>> {
   private final Function<KeyValue, Optional<T>> decoder;
   private final Predicate<T> isTombstone;
   private final Map<String, T> entries = new TreeMap<>();
+  private @Nullable Long listedRevision;
   private @Nullable Watch watch;
 
   /**
@@ -46,11 +48,14 @@ final class PrefixFeed<T> implements Feed<List<T>> {
 
   @Override
   public @Nullable List<T> next() {
-    if (watch == null) {
+    if (listedRevision == null) {
       Listing listing = MapStore.call(() -> map.list(prefix));
       listing.entries().forEach(this::put);
-      watch = map.watch(prefix, listing.revision());
+      listedRevision = listing.revision();
       return List.copyOf(entries.values());
+    }
+    if (watch == null) {
+      watch = map.watch(prefix, listedRevision);
     }
     try {
       return apply(watch.next(MAX_WAIT));

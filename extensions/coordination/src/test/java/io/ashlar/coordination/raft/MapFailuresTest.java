@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,10 @@ class MapFailuresTest {
           .build();
   private final ReplicatedMap real = ReplicatedMap.of(node.client());
   private final Queue<RuntimeException> failures = new ArrayDeque<>();
+  private final List<String> calls = new CopyOnWriteArrayList<>();
   private final InvocationHandler failing =
       (proxy, method, arguments) -> {
+        calls.add(method.getName());
         if (method.getName().equals("transact") && !failures.isEmpty()) {
           throw failures.remove();
         }
@@ -126,6 +129,18 @@ class MapFailuresTest {
     assertThat(presence.report(true)).isTrue();
 
     assertThat(real.entry("ashlar/services/stock/a")).isNotNull().isEqualTo(first);
+  }
+
+  @Test
+  void lookupIsOneQueryAndALaterWatchMissesNoChange() {
+    try (Feed<List<Directory.Instance>> feed = directory.watch("stock")) {
+      assertThat(feed.next()).isEmpty();
+      assertThat(calls).containsExactly("list");
+
+      directory.presence("stock", A).report(true);
+
+      assertThat(feed.next()).hasSize(1);
+    }
   }
 
   @Test

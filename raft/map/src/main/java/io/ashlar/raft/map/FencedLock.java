@@ -118,7 +118,7 @@ public final class FencedLock {
    * </ol>
    *
    * <p>A timeout, a cancellation or the end of the lease completes {@link #result} without a hold.
-   * A request that has been sent is then withdrawn by {@link #release}.
+   * A request that may have been queued is then withdrawn by {@link #release}.
    */
   private final class Attempt {
     final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
@@ -180,11 +180,15 @@ public final class FencedLock {
                   }
                 });
         // Withdraw the request if the attempt ends without a hold. The session orders commands, so
-        // the release cannot overtake the request. A request that had no effect needs no release,
-        // which would add a command to an overloaded group for each one that was shed.
+        // the release cannot overtake the request. A request that had no effect needs no release:
+        // one that was shed, or one that was refused because it did not wait.
         Object unusedToo =
             result.whenComplete((hold, failure) -> {
-              if (failure == null ? hold.isEmpty() : !(failure instanceof NoLeaderException)) {
+              boolean mayBeQueued =
+                  failure == null
+                      ? hold.isEmpty() && kind == MapFormat.Command.LOCK
+                      : !(failure instanceof NoLeaderException);
+              if (mayBeQueued) {
                 release(lease, requestNumber);
               }
             });
