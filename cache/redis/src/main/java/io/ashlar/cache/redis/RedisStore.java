@@ -255,6 +255,15 @@ public final class RedisStore extends RemoteStore {
   }
 
   @Override
+  CompletionStage<Void> removeAll(List<byte[]> keys) {
+    if (routes instanceof ClusterRoutes) {
+      return super.removeAll(keys); // A cluster rejects a command with keys of different slots.
+    }
+    byte[][] redisKeys = keys.stream().map(this::prefixed).toArray(byte[][]::new);
+    return write(redisKeys[0], commands -> commands.del(redisKeys).thenApply(count -> null));
+  }
+
+  @Override
   CompletionStage<Boolean> replace(
       byte[] key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
     byte[] redisKey = prefixed(key);

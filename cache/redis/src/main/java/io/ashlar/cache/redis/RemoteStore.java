@@ -2,6 +2,7 @@ package io.ashlar.cache.redis;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,19 @@ abstract class RemoteStore implements AutoCloseable {
    * @return a stage that completes when the key has no value
    */
   abstract CompletionStage<Void> remove(byte[] key);
+
+  /**
+   * Removes several values, with fewer requests than {@link #remove} where that is possible.
+   *
+   * @param keys at least one key
+   * @return a stage that completes when none of the keys has a value
+   */
+  CompletionStage<Void> removeAll(List<byte[]> keys) {
+    return CompletableFuture.allOf(
+        keys.stream()
+            .map(key -> remove(key).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
 
   /**
    * Atomically changes a value if it equals the expected one.

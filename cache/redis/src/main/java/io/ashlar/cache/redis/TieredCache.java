@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * called there, so it must be fast. Concurrent requests for one key share one remote request.
  *
  * <p><b>Cost.</b> A local hit costs as much as {@link Cache#getIfPresent} with a time to live, and
- * allocates nothing. Everything else costs a round trip.
+ * allocates nothing. Everything else costs a round trip, except for {@link #invalidateAll}, which
+ * scans the database.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -434,6 +435,10 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * key with its {@linkplain RedisStoreBuilder#prefix prefix}. Values that are put meanwhile may
    * stay.
    *
+   * <p>This scans the whole Redis database, so it takes longer with each key of other caches and
+   * applications. If you call it often, give the cache a database of its own, still with a prefix.
+   * A cluster has only one database.
+   *
    * @throws RemoteStoreException if the remote level fails, or if a slot of a cluster stays in
    *     migration; some values may have been removed
    * @throws IllegalStateException if the store has no prefix that ends with a delimiter
@@ -449,11 +454,8 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     try {
       List<byte[]> keys = await(remote.keys().toCompletableFuture());
       for (int from = 0; from < keys.size(); from += MAX_IN_FLIGHT) {
-        CompletableFuture<?>[] removals =
-            keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT)).stream()
-                .map(key -> remote.remove(key).toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
-        await(CompletableFuture.allOf(removals));
+        List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + MAX_IN_FLIGHT));
+        await(remote.removeAll(batch).toCompletableFuture());
       }
     } finally {
       forgetAll();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -164,6 +165,18 @@ class RedisStoreTest {
 
     awaitValue("a", "from the source");
     assertThat(others.get("words:a")).isEqualTo("from the source");
+  }
+
+  @Test
+  void invalidateAllDeletesItsKeysInBatches() {
+    others.mset(
+        IntStream.range(0, 2_000).boxed().collect(Collectors.toMap(i -> "words:" + i, i -> "1")));
+    others.configResetstat();
+
+    cache.invalidateAll();
+
+    assertThat(others.dbsize()).isZero();
+    assertThat(others.info("commandstats")).contains("cmdstat_del:calls=8,");
   }
 
   @Test
