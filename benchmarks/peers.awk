@@ -1,7 +1,7 @@
 # Writes a Maven project with one POM for each selected line of peers.txt. The POMs do not inherit from Ashlar's
 # parent, so that no peer runs on a library version that it did not choose.
 #
-#   awk -v peers='cache/caffeine lsm/rocksdb' -v out=FOLDER -f peers.awk ../pom.xml pom.xml peers.txt
+#   awk -v peers='cache/caffeine lsm/rocksdb' -v platform=linux-amd64 -v out=FOLDER -f peers.awk ../pom.xml pom.xml peers.txt
 
 function element(name, text) { return "<" name ">" text "</" name ">" }
 
@@ -16,6 +16,7 @@ function project(file, artifact, body) {
 }
 
 function dependency(library,  part, count) {
+  sub("PLATFORM", platform, library)
   count = split(library, part, ":")
   if (count == 1) return element("dependency", coordinates("io.ashlar", library, ashlar))
   if (!((part[3] ".version") in property)) {

@@ -74,7 +74,13 @@ public final class Bench {
         System.err.printf(
             "[%d/%d] %s: %s%n",
             names.indexOf(next.name()) + 1, names.size(), next.name(), next.label());
-        List<Comparison> rows = compare(next);
+        List<Comparison> rows;
+        try {
+          rows = compare(next);
+        } catch (Contender.SkippedException e) {
+          System.err.printf("%n  %s%n", e.getMessage());
+          continue;
+        }
         // A shorter run is only a first look, which should end in the promised time.
         if (rounds >= MIN_PUBLISHED_ROUNDS && rows.stream().anyMatch(Bench::callsForRepeat)) {
           System.err.println("  Ashlar's two runs disagree, so this case is repeated once.");
@@ -89,6 +95,9 @@ public final class Bench {
           new PublishedResults(root).replace(next.name(), published);
         }
       }
+    }
+    if (results.isEmpty()) {
+      return;
     }
     Path chart = Files.writeString(output.resolve("ratios.svg"), Charts.ratios(results));
     System.out.printf(

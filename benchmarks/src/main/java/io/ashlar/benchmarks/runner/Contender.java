@@ -1,11 +1,14 @@
 package io.ashlar.benchmarks.runner;
 
+import io.ashlar.benchmarks.remote.InstalledRedis;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A library that takes part in each round of a case.
@@ -15,6 +18,15 @@ import java.util.List;
  * @param checkout the repository whose build is measured
  */
 record Contender(String title, String library, Path checkout) {
+
+  /** Reports that a case needs a server which is not installed. */
+  static final class SkippedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    SkippedException(String message) {
+      super(message);
+    }
+  }
 
   /** Runs one JMH fork with only this library on the class path, and returns its scores. */
   List<Score> measure(BenchmarkCase measured, Path log) throws IOException, InterruptedException {
@@ -39,8 +51,11 @@ record Contender(String title, String library, Path checkout) {
     Process jmh =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     if (jmh.waitFor() != 0) {
-      throw new IOException(
-          measured.name() + " failed with " + title + ":\n" + Files.readString(log));
+      String output = Files.readString(log);
+      Matcher skipped = Pattern.compile(InstalledRedis.SKIPPED + ".*").matcher(output);
+      throw skipped.find()
+          ? new SkippedException(skipped.group())
+          : new IOException(measured.name() + " failed with " + title + ":\n" + output);
     }
     return Score.parse(Files.readAllLines(csv), measured.results());
   }

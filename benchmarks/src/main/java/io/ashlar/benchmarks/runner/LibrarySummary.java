@@ -16,13 +16,19 @@ import java.util.Map;
 record LibrarySummary(String folder, Comparison headline) {
   /** The suites that are not named after the folder of their library. */
   private static final Map<String, String> FOLDERS =
-      Map.of(
-          "proxy", "loadbalancer/proxy",
-          "btree", "storage-btree",
-          "lsm", "storage-lsm",
-          "streams", "extensions/kafka-streams",
-          "codec", "support/network/codec",
-          "kv", "distributed-kv");
+      Map.ofEntries(
+          Map.entry("tiered", "cache/redis"),
+          Map.entry("limiter", "resilience/redis"),
+          Map.entry("proxy", "loadbalancer/proxy"),
+          Map.entry("btree", "storage-btree"),
+          Map.entry("lsm", "storage-lsm"),
+          Map.entry("streams", "extensions/kafka-streams"),
+          Map.entry("codec", "support/network/codec"),
+          Map.entry("kv", "distributed-kv"),
+          Map.entry("messaging", "extensions/messaging"),
+          Map.entry("sharding", "extensions/sharding"),
+          Map.entry("coordination", "extensions/coordination"),
+          Map.entry("logging", "extensions/logging"));
 
   /** Summarizes each suite that has a competitor, in the order of the results. */
   static List<LibrarySummary> of(List<Comparison> results) {

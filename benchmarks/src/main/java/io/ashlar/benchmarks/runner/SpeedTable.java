@@ -13,10 +13,15 @@ final class SpeedTable {
 
   static String fillIn(String page, List<Comparison> results) {
     ReadmeTable table = ReadmeTable.parse(page, SECTION);
-    return table.pageWith(
-        table.rows().stream()
-            .map(row -> format(row, resultOf(row, String.join(",", row.references()), results)))
-            .toList());
+    return table.pageWith(table.rows().stream().map(row -> format(row, results)).toList());
+  }
+
+  /** A suite's cases are published one after another, so a later one may have no result yet. */
+  private static String format(Row row, List<Comparison> results) {
+    String name = row.references().getFirst().replaceFirst(":.*", "");
+    return results.stream().anyMatch(result -> result.name().equals(name))
+        ? format(row, resultOf(row, String.join(",", row.references()), results))
+        : row.format(row.peer(), "not published yet", "", "");
   }
 
   /** Fills in only ratios, for the front page. A row may name several results with its peer. */

@@ -88,6 +88,12 @@ class ReadmeTablesTest {
   }
 
   @Test
+  void rowSaysThatItsCaseHasNotBeenPublished() {
+    assertThat(SpeedTable.fillIn(page("| a read | Peer |<!--kv/get:p50-->"), List.of()))
+        .isEqualTo(page("| a read | Peer | not published yet |  |  |<!--kv/get:p50-->"));
+  }
+
+  @Test
   void rowWithoutAResultIsRejected() {
     List<Comparison> results = List.of(result("kv/get", "", "Peer", 50));
 

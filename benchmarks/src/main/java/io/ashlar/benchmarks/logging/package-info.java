@@ -1,0 +1,5 @@
+/** Encoders of JSON log lines. */
+@NullMarked
+package io.ashlar.benchmarks.logging;
+
+import org.jspecify.annotations.NullMarked;
