@@ -61,18 +61,26 @@ class FormatSamplesTest {
     Path pages = directory.resolve("pages");
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(pages));
     CRC32C checksum = new CRC32C();
-    checksum.update(bytes.putInt(8, 2).array(), 0, 508);
+    checksum.update(bytes.putInt(8, 3).array(), 0, 508);
     Files.write(pages, bytes.putInt(508, (int) checksum.getValue()).array());
 
     assertThatThrownBy(() -> BTreeStore.open(directory))
         .isExactlyInstanceOf(StorageException.class)
-        .hasMessageContaining("has format 2, and this release reads format 1");
+        .hasMessageContaining("has format 3, and this release reads formats up to 2");
   }
 
   @Test
   void replaysEveryKindOfChangeOntoSeveralTrees() throws Exception {
     FormatSample.extract(TREES, directory, this::recordTrees);
 
+    assertTrees(directory.resolve("crashed"));
+  }
+
+  @Test
+  void replaysTheLogFromTheSegmentThatTheMetaPageNames() throws Exception {
+    FormatSample.extract("trees-format-2.zip", directory, this::recordTrees);
+
+    assertThat(directory.resolve("crashed/log/OLDEST")).doesNotExist();
     assertTrees(directory.resolve("crashed"));
   }
 

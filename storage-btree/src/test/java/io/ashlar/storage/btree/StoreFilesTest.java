@@ -96,7 +96,7 @@ class StoreFilesTest {
     assertRejected(
         image -> Files.write(image.resolve("pages"), Arrays.copyOf(today, 8_500)),
         "restore a backup");
-    assertRejected(image -> Files.write(image.resolve("pages"), withFormat(today, 2)), "format 2");
+    assertRejected(image -> Files.write(image.resolve("pages"), withFormat(today, 3)), "format 3");
   }
 
   private interface Operator {

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Stores with tiny pages, so that a few hundred entries split, evict and checkpoint many times. */
 public final class Stores {
@@ -32,6 +36,13 @@ public final class Stores {
 
   public static BTreeStore open(CrashFileSystem disk) {
     return BTreeStore.open(directory(disk), tiny().build());
+  }
+
+  /** Returns the files of the log's segments, the oldest first. */
+  public static List<Path> segments(CrashFileSystem disk) throws IOException {
+    try (Stream<Path> files = Files.list(directory(disk).resolve("log"))) {
+      return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+    }
   }
 
   public static BTreeStore inMemory() {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeCheck;
+import io.ashlar.storage.btree.page.MetaCopies;
 import io.ashlar.storage.btree.page.MetaPage;
 import io.ashlar.storage.btree.page.Page;
 import io.ashlar.storage.btree.page.PageWriter;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Under the commit lock: retain the version, and begin a log segment.
  *   <li>While commits continue: write the dirty pages and the space map to free addresses.
- *   <li>Fsync; write one meta page; fsync; write the other; fsync.
+ *   <li>Fsync the segment's name, and the data file. Write one meta page; fsync; write the other;
+ *       fsync.
  *   <li>Release the previous checkpoint's pages, and the older log segments.
  * </ol>
  *
@@ -64,12 +66,10 @@ final class Checkpoints {
   @GuardedBy("lock")
   private SpaceMapFormat.SpaceMap map;
 
-  private volatile MetaPage meta;
   private volatile @Nullable Throwable failure;
 
-  Checkpoints(Versions versions, MetaPage meta, SpaceMapFormat.SpaceMap map, long memoryBytes) {
+  Checkpoints(Versions versions, SpaceMapFormat.SpaceMap map, long memoryBytes) {
     this.versions = versions;
-    this.meta = meta;
     this.map = map;
     durable = versions.retainLatest();
     pager = durable.tree.pager();
@@ -130,7 +130,7 @@ final class Checkpoints {
       long logBytes = log.bytes();
       try {
         requireNoFailure();
-        if (durable.number == versions.latest().number && meta.logPosition() != MetaPage.NO_LOG) {
+        if (durable.number == versions.latest().number) {
           return;
         }
         lastSyncPosition = versions.latest().syncPosition;
@@ -140,7 +140,7 @@ final class Checkpoints {
         commitsMayContinue.run();
       }
       retained.forEach(version -> writer.write(version.tree.root()));
-      log.sync(position); // The meta page must not refer to a position that a power loss removes.
+      log.anchor(position);
       commit(retained.get(0), position);
       log.release(position, logBytes);
       timing.add(System.nanoTime() - beginNanos);
@@ -171,18 +171,13 @@ final class Checkpoints {
     BitSet listed = versions.addressesSince(version);
     map.pages().forEach(page -> listed.clear(page.address()));
     SpaceMapFormat.SpaceMap nextMap = SpaceMapFormat.write(pager.file(), pager.space(), listed);
+    MetaCopies meta = pager.file().meta();
     MetaPage next =
-        new MetaPage(
-            meta.pageBytes(),
-            meta.storeId(),
-            meta.checkpoint() + 1,
-            version.number,
-            logPosition,
-            version.tree.root(),
-            nextMap.pages().get(0));
+        meta.committed()
+            .next(version.number, logPosition, version.tree.root(), nextMap.pages().get(0));
     version.references.incrementAndGet(); // Even a failed write may have reached the disk.
     try {
-      pager.file().commit(next);
+      meta.commit(next);
     } catch (StorageException e) {
       failure = e;
       throw e;
@@ -191,7 +186,6 @@ final class Checkpoints {
     map.pages().forEach(pager::reclaim);
     durable = version;
     map = nextMap;
-    meta = next;
   }
 
   private void requireNoFailure() {
@@ -209,8 +203,7 @@ final class Checkpoints {
     int usedPages;
     lock.lock();
     try {
-      pager.file().verifyMeta();
-      stored = pager.file().readMeta();
+      stored = pager.file().meta().verify();
       storedMap = SpaceMapFormat.read(pager.file(), stored.spaceMap());
       filePages = pager.space().filePages();
       usedPages = pager.space().usedPages();
@@ -266,7 +259,7 @@ final class Checkpoints {
   }
 
   long count() {
-    return meta.checkpoint();
+    return pager.file().meta().committed().checkpoint();
   }
 
   /** Returns the failure of a step that could not be undone, or null. */

@@ -115,29 +115,20 @@ public final class Engine implements AutoCloseable {
     if (!options.readOnly() && reserve.usableBytes() < MIN_BYTES_TO_OPEN) {
       reserve.release();
     }
-    MetaPage meta = file.readMeta();
+    MetaPage meta = file.meta().committed();
     SpaceMapFormat.SpaceMap map = SpaceMapFormat.read(file, meta.spaceMap());
     pager = new Pager(file, map.used(), options.memoryBytes());
     versions =
         new Versions(
             new Version(meta.version(), new PageTree(pager, meta.root()), /* syncPosition= */ 0));
-    checkpoints = new Checkpoints(versions, meta, map, options.memoryBytes());
-    log = new RedoLog(directory.resolve(StoreFiles.LOG), meta, options, this::redo);
+    checkpoints = new Checkpoints(versions, map, options.memoryBytes());
+    log = new RedoLog(directory.resolve(StoreFiles.LOG), file.meta(), options, this::redo);
     scheduler =
         new CheckpointScheduler(options, pager.cache(), log, checkpoints, this::checkpointIf);
     if (!options.readOnly()) {
       setShortOfSpace(reserve.usableBytes() <= options.reserveBytes());
     }
     recoveredCommits = versions.visibleNumber() - meta.version();
-    if (meta.logPosition() == MetaPage.NO_LOG && !options.readOnly()) {
-      // This checkpoint records a log position, so that a missing log is noticed from now on.
-      try {
-        checkpoints.take(log, () -> {});
-      } catch (Throwable e) {
-        log.close();
-        throw e;
-      }
-    }
   }
 
   /** Opens or creates a store, and replays the commits after its last checkpoint. */
@@ -583,7 +574,9 @@ public final class Engine implements AutoCloseable {
         checkpoints.awaitIdle();
         if (commitFailure == null && !options.readOnly()) {
           requireFiles();
+          log.setConservingSpace(true); // The last segment gets no record, and must stay small.
           checkpoints.take(log, () -> {});
+          log.seal();
         }
       } catch (StorageException e) {
         LOG.warn("The store in {} was not closed cleanly, and will replay its log", directory, e);

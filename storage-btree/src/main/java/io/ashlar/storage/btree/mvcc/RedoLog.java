@@ -3,15 +3,16 @@ package io.ashlar.storage.btree.mvcc;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.BTreeOptions;
+import io.ashlar.storage.btree.page.MetaCopies;
 import io.ashlar.storage.btree.page.MetaPage;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
-import io.ashlar.storage.log.PositionedRecordConsumer;
-import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.Timing;
+import io.ashlar.storage.log.record.SegmentHeader;
 import io.ashlar.storage.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,6 +26,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs the commits made since the last checkpoint. Appending, rolling and closing need the commit
  * lock; the rest is thread-safe.
+ *
+ * <p>The meta page names the segment at which a recovery begins. A checkpoint therefore fsyncs only
+ * the name of the segment that it begins, and never the ones that it discards. Until its meta page
+ * is durable, those are still part of the log, and a durable commit fsyncs them.
  */
 final class RedoLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedoLog.class);
@@ -45,6 +50,10 @@ final class RedoLog implements AutoCloseable {
 
   private final Path directory;
   private final long storeId;
+  private final MetaManifest manifest;
+
+  /** The version of the checkpoint from which the log was replayed. */
+  private final long checkpointed;
 
   /** Null if the store was opened read-only. */
   private final @Nullable SegmentedLog log;
@@ -61,8 +70,11 @@ final class RedoLog implements AutoCloseable {
   private volatile @Nullable StorageException failure;
 
   /** Opens the log, and passes each commit after a checkpoint to a consumer. */
-  RedoLog(Path directory, MetaPage meta, BTreeOptions options, Consumer<WriteSet> redo) {
+  RedoLog(Path directory, MetaCopies copies, BTreeOptions options, Consumer<WriteSet> redo) {
     this.directory = directory;
+    manifest = new MetaManifest(copies);
+    MetaPage meta = copies.committed();
+    checkpointed = meta.version();
     storeId = meta.storeId();
     lastReplayed = meta.version();
     if (meta.logPosition() != MetaPage.NO_LOG && !StoreFiles.hasFiles(directory)) {
@@ -74,28 +86,24 @@ final class RedoLog implements AutoCloseable {
                 MIN_STEP_BYTES,
                 Math.min(options.logBytes() / STEPS_PER_CHECKPOINT, MAX_STEP_BYTES));
     boolean mapped = options.durability() != Durability.SYNC;
-    PositionedRecordConsumer records =
-        (position, record, offset, length) -> replay(ByteBuffer.wrap(record, offset, length), redo);
+    RecordConsumer records =
+        (record, offset, length) -> replay(ByteBuffer.wrap(record, offset, length), redo);
 
     try {
       if (options.readOnly()) {
         log = null;
         if (StoreFiles.hasFiles(directory)) { // A backup has no log.
-          dropped =
-              SegmentedLog.replayStandalone(
-                      directory, meta.logPosition(), RecoveryMode.POINT_IN_TIME, records)
-                  .corruption();
+          dropped = SegmentedLog.replayWithManifest(directory, manifest, records).corruption();
         }
       } else {
         log =
-            SegmentedLog.openStandalone(
+            SegmentedLog.openWithManifest(
                 directory,
                 (mapped ? LogOptions.buffered() : LogOptions.synced())
                     .withSegmentBytes(SEGMENT_BYTES)
                     .withStepBytes(step)
                     .withSpares(1),
-                meta.logPosition(),
-                RecoveryMode.POINT_IN_TIME,
+                manifest,
                 records);
         dropped = log.recovery().corruption();
       }
@@ -117,11 +125,15 @@ final class RedoLog implements AutoCloseable {
   }
 
   private void replay(ByteBuffer record, Consumer<WriteSet> redo) {
-    bytes.addAndGet(record.remaining());
+    int length = record.remaining();
     CommitFormat commit = CommitFormat.decode(record);
     if (commit.storeId() != storeId) {
       throw new CorruptionException("it belongs to another store");
     }
+    if (commit.version() <= checkpointed && lastReplayed == checkpointed) {
+      return; // A checkpoint that could not begin a segment has ended within this one.
+    }
+    bytes.addAndGet(length);
     if (commit.version() != ++lastReplayed) {
       throw new CorruptionException(
           "it has commit " + commit.version() + " instead of " + lastReplayed);
@@ -193,6 +205,31 @@ final class RedoLog implements AutoCloseable {
       LOG.debug("The checkpoint keeps the current segment of {}", directory, e);
     }
     return writable().written();
+  }
+
+  /** Makes sure that a power loss leaves the position of a {@link #roll} to a recovery. */
+  void anchor(long position) {
+    if (LogPosition.offset(position) > SegmentHeader.END) {
+      sync(position); // The roll has failed, so the checkpoint keeps this segment.
+      manifest.raiseDurable(position);
+      return;
+    }
+    try {
+      writable().syncName(LogPosition.segment(position));
+    } catch (StorageException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  /**
+   * Fsyncs the segment that the meta page names if it is the last one, so that a later opening
+   * notices if it was emptied or truncated.
+   */
+  void seal() {
+    if (writable().segment() == LogPosition.segment(manifest.start())) {
+      sync(writable().written());
+    }
   }
 
   /** Frees the segments before a position, and subtracts the size of the commits before it. */

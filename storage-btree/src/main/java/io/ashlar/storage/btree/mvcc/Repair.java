@@ -40,14 +40,14 @@ public final class Repair {
         Engine target =
             Engine.open(to, BTreeOptions.builder().pageBytes(file.pageBytes()).build())) {
       Repair repair = new Repair(target);
-      MetaPage meta = file.readMeta();
+      MetaPage meta = file.meta().committed();
       ReadableEntries.read(
           new PageTree(new Pager(file, new BitSet(), BATCH_BYTES), meta.root()),
           repair::add,
           losses::add);
       repair.commit(repair.batch);
       try (RedoLog log =
-          new RedoLog(source.resolve(StoreFiles.LOG), meta, reading, repair::commit)) {
+          new RedoLog(source.resolve(StoreFiles.LOG), file.meta(), reading, repair::commit)) {
         log.droppedTail().ifPresent(tail -> losses.add("possibly the last commits: " + tail));
       } catch (CorruptionException e) {
         losses.add("the last commits: " + e.getMessage());

@@ -154,9 +154,7 @@ public final class StoreFiles {
       new PageWriter(pager).write(root);
       Page map = SpaceMapFormat.write(file, pager.space(), pager.space().used()).pages().get(0);
       long storeId = ThreadLocalRandom.current().nextLong();
-      file.commit(
-          new MetaPage(
-              pageBytes, storeId, /* checkpoint= */ 0, version, MetaPage.NO_LOG, root, map));
+      file.finish(MetaPage.first(pageBytes, storeId, version, root, map));
     }
   }
 

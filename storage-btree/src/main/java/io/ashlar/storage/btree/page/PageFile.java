@@ -1,5 +1,7 @@
 package io.ashlar.storage.btree.page;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.nio.ByteBuffer;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,74 +21,53 @@ public final class PageFile implements AutoCloseable {
   private final AtomicReference<@Nullable ByteBuffer> spareRun = new AtomicReference<>();
   private final UninterruptibleChannel channel;
   private final int pageBytes;
+
+  /** Null while the file is being created. */
+  private final @Nullable MetaCopies meta;
+
   private final LongAdder reads = new LongAdder();
   private final LongAdder writes = new LongAdder();
 
-  private PageFile(UninterruptibleChannel channel, int pageBytes) {
+  private PageFile(UninterruptibleChannel channel, int pageBytes, @Nullable MetaCopies meta) {
     this.channel = channel;
     this.pageBytes = pageBytes;
+    this.meta = meta;
   }
 
-  /** Creates an empty file. */
+  /** Creates an empty file, which is worthless until {@link #finish} has returned. */
   public static PageFile create(Path path, int pageBytes) {
-    return new PageFile(UninterruptibleChannel.create(path), pageBytes);
+    return new PageFile(UninterruptibleChannel.create(path), pageBytes, /* meta= */ null);
   }
 
-  /** Opens a file, and makes both meta pages equal and durable before any page can be reused. */
+  /** Opens a file, and makes its newest checkpoint durable before any page can be reused. */
   public static PageFile open(Path path) {
-    UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(path);
-    try {
-      MetaPage newest = newestMeta(channel);
-      PageFile file = new PageFile(channel, newest.pageBytes());
-      file.commit(newest); // After a kill or a failed fsync, it may be in the page cache only.
-      return file;
-    } catch (Throwable e) {
-      channel.close();
-      throw e;
-    }
+    return open(UninterruptibleChannel.openToWrite(path), MetaCopies::prepareForWriting);
   }
 
   /** Opens a file without changing it. */
   public static PageFile openToRead(Path path) {
-    UninterruptibleChannel channel = UninterruptibleChannel.openToRead(path);
+    return open(UninterruptibleChannel.openToRead(path), meta -> {});
+  }
+
+  private static PageFile open(UninterruptibleChannel channel, Consumer<MetaCopies> preparation) {
     try {
-      return new PageFile(channel, newestMeta(channel).pageBytes());
+      MetaCopies meta = new MetaCopies(channel);
+      preparation.accept(meta);
+      return new PageFile(channel, meta.committed().pageBytes(), meta);
     } catch (Throwable e) {
       channel.close();
       throw e;
     }
   }
 
-  /**
-   * Returns the newer of the valid meta pages. The first copy is always written first, so the
-   * second can be newer only if the disk has lost a write.
-   */
-  private static MetaPage newestMeta(UninterruptibleChannel channel) {
-    MetaPage first = MetaPage.read(channel, /* slot= */ 0);
-    MetaPage second = MetaPage.read(channel, /* slot= */ 1);
-    MetaPage newest =
-        first == null || (second != null && second.checkpoint() > first.checkpoint())
-            ? second
-            : first;
-    if (newest == null) {
-      throw new CorruptionException(
-          channel.path()
-              + " has no valid meta page: it is corrupt, or not the file of a BTreeStore");
-    }
-    return newest;
+  /** Returns the meta pages of a file that was opened. */
+  public MetaCopies meta() {
+    return requireNonNull(meta, "the file is being created");
   }
 
-  /** Reads the newest valid meta page. */
-  public MetaPage readMeta() {
-    return newestMeta(channel);
-  }
-
-  /** Throws an exception unless both meta pages are valid. */
-  public void verifyMeta() {
-    if (MetaPage.read(channel, /* slot= */ 0) == null
-        || MetaPage.read(channel, /* slot= */ 1) == null) {
-      throw corruption("a meta page has a wrong checksum; the next checkpoint replaces it");
-    }
+  /** Writes the meta pages of a file that was created, and makes the file durable. */
+  public void finish(MetaPage first) {
+    MetaCopies.create(channel, first);
   }
 
   /** Throws an exception if the file was deleted, moved or replaced. */
@@ -95,22 +77,6 @@ public final class PageFile implements AutoCloseable {
 
   /** Fsyncs the pages written so far. A failed fsync must not be repeated. */
   public void force() {
-    channel.force(/* metaData= */ false);
-  }
-
-  /**
-   * Makes all written pages durable, then one meta page, and then the other. One of the two meta
-   * pages is therefore valid at any moment, and afterwards neither refers to pages of the previous
-   * checkpoint.
-   */
-  public void commit(MetaPage meta) {
-    channel.force(/* metaData= */ true);
-    writeMeta(meta, /* slot= */ 0);
-    writeMeta(meta, /* slot= */ 1);
-  }
-
-  private void writeMeta(MetaPage meta, int slot) {
-    channel.write(meta.encode(), (long) slot * MetaPage.BLOCK_BYTES);
     channel.force(/* metaData= */ false);
   }
 

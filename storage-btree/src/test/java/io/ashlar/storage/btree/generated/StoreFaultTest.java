@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.EarlierStore;
 import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
@@ -32,6 +33,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,10 +64,21 @@ class StoreFaultTest {
   @MethodSource("faults")
   @Tag("long")
   void losesNothingAcknowledgedWhicheverOperationFails(FileFault fault) {
-    CrashFileSystem counted = CrashFileSystem.create();
+    failEachOperation(fault, CrashFileSystem::create);
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  @Tag("long")
+  void losesNothingAcknowledgedWhicheverOperationFailsInAnEarlierStore(FileFault fault) {
+    failEachOperation(fault, EarlierStore.REOPENED_AND_KILLED_WITH_COMMITS_IN_THE_LOG::onNewDisk);
+  }
+
+  private static void failEachOperation(FileFault fault, Supplier<CrashFileSystem> disks) {
+    CrashFileSystem counted = disks.get();
     run(counted);
     for (long nth = 1; nth <= counted.operationCount(); nth += Tier.select(11, 3, 1)) {
-      CrashFileSystem disk = CrashFileSystem.create();
+      CrashFileSystem disk = disks.get();
       disk.injectAt(nth, fault, operation -> true);
 
       List<Map<Integer, String>> possible = run(disk);
@@ -252,6 +265,16 @@ class StoreFaultTest {
   /** The documented procedure works on a disk of any size, with or without restarts. */
   @Seeds(value = 8, quick = 1)
   void deletingAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
+    fillAndFree(CrashFileSystem.create(), random);
+  }
+
+  @Seeds(value = 8, longTier = 2, quick = 1)
+  void deletingAndCompactingFreesTheFullDiskOfAnEarlierStore(SeededRandom random)
+      throws IOException {
+    fillAndFree(EarlierStore.KILLED_WITH_LARGER_PAGES.onNewDisk(), random);
+  }
+
+  private static void fillAndFree(CrashFileSystem first, SeededRandom random) throws IOException {
     long capacity = random.nextInt(700 << 10, 1 << 20);
     BTreeOptions options =
         Stores.tiny()
@@ -260,7 +283,7 @@ class StoreFaultTest {
             .logBytes(16L << 10 << random.nextInt(7))
             .reserveBytes(192 << 10)
             .build();
-    CrashFileSystem disk = CrashFileSystem.create();
+    CrashFileSystem disk = first;
     disk.setCapacity(capacity);
     NavigableMap<Integer, String> model = new TreeMap<>();
     BTreeStore store = BTreeStore.open(Stores.directory(disk), options);

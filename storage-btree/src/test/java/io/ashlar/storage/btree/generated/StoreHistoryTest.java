@@ -305,7 +305,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   protected NavigableMap<Integer, String> inspect(Path directory) {
     List<NavigableMap<Integer, String>> others = new ArrayList<>();
     SecondOpinion opinion =
-        Files.exists(directory.resolve("log/OLDEST"))
+        Files.exists(directory.resolve("pages"))
             ? Choices.sample(random(), SecondOpinion.class)
             : SecondOpinion.NONE;
     if (opinion == SecondOpinion.REPAIRED_COPY) {

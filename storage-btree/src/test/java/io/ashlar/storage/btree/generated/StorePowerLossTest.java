@@ -63,9 +63,9 @@ class StorePowerLossTest extends DurableStoreContract {
   }
 
   /**
-   * Each checkpoint fsyncs a new log segment, which once ended the mapping of that segment, so that
-   * every commit made a system call. Writes into mapped memory are not file operations, so this
-   * test takes its images after each commit.
+   * A checkpoint must not end the mapping of its new log segment, or every commit would make a
+   * system call. Writes into mapped memory are not file operations, so this test takes its images
+   * after each commit.
    */
   @Seeds(value = 20, longTier = 4, quick = 1)
   void bufferedCommitsStayInMappedMemoryAcrossCheckpointsAndRecoverAsAPrefix(SeededRandom random) {
@@ -118,7 +118,7 @@ class StorePowerLossTest extends DurableStoreContract {
     }
   }
 
-  private static final class Adapter implements DurableStore {
+  static final class Adapter implements DurableStore {
     final BTreeStore store;
     private Transaction tx;
     private int commits;

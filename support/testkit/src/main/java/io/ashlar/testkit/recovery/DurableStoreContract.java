@@ -47,6 +47,17 @@ public abstract class DurableStoreContract {
   protected abstract DurableStore open(Path directory) throws IOException;
 
   /**
+   * Returns the disk with which a test begins. Override it to begin with the files of an earlier
+   * release, in the directory {@code /store}. The adapter must find no entries in them.
+   *
+   * @param empty a new disk
+   * @return that disk unless overridden
+   */
+  protected CrashFileSystem prepare(CrashFileSystem empty) {
+    return empty;
+  }
+
+  /**
    * Returns the number of commits of a test.
    *
    * @return 400 unless overridden
@@ -196,9 +207,10 @@ public abstract class DurableStoreContract {
     }
   }
 
-  /** Returns an empty disk, which allows mapped memory in every second run. */
-  private static CrashFileSystem newDisk(long run) {
-    return run % 2 == 0 ? CrashFileSystem.create() : CrashFileSystem.builder().mapping().build();
+  /** Returns the disk of a test, which allows mapped memory in every second run. */
+  private CrashFileSystem newDisk(long run) {
+    return prepare(
+        run % 2 == 0 ? CrashFileSystem.create() : CrashFileSystem.builder().mapping().build());
   }
 
   private static Path directory(CrashFileSystem disk) {

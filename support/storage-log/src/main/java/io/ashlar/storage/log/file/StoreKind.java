@@ -88,7 +88,7 @@ public enum StoreKind {
     };
   }
 
-  /** Returns whether this kind of store keeps a standalone log in a folder with this name. */
+  /** Returns whether this kind of store keeps its log in a folder with this name. */
   boolean isLogFolder(String name) {
     return this == BTREE && name.equals("log");
   }

@@ -36,6 +36,9 @@ import java.util.zip.CRC32C;
  * <p>Thread-safe.
  */
 final class ControlFile implements AutoCloseable {
+  private static final String NAME = "OLDEST";
+  private static final String NEXT_NAME = "OLDEST.next";
+
   private static final int COPY_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   /**
@@ -80,7 +83,7 @@ final class ControlFile implements AutoCloseable {
    */
   ControlFile(StoreDirectory directory, RecoveryMode mode) {
     this.directory = directory;
-    file = directory.resolve("OLDEST");
+    file = directory.resolve(NAME);
     // The caller will rely on the file, but its name may so far exist only in the operating
     // system's cache.
     directory.force();
@@ -95,6 +98,18 @@ final class ControlFile implements AutoCloseable {
     released = ReleasedRange.before(segments.isEmpty() ? 1 : segments.get(0));
     if (!directory.isReadOnly()) {
       replace(encode(released, 0), new RetryingFiles.Cleanup());
+    }
+  }
+
+  static boolean existsIn(StoreDirectory directory) {
+    return StoreDirectory.exists(directory.resolve(NAME));
+  }
+
+  /** Deletes the file of a log that a {@link LogManifest} has taken over, if it is still there. */
+  static void deleteFrom(StoreDirectory directory) {
+    if (existsIn(directory)) {
+      SegmentFiles.delete(directory.resolve(NEXT_NAME));
+      SegmentFiles.delete(directory.resolve(NAME));
     }
   }
 
@@ -224,7 +239,7 @@ final class ControlFile implements AutoCloseable {
 
   private void replace(byte[] copy, RetryingFiles.Cleanup cleanup) {
     byte[] bytes = ByteBuffer.allocate(BYTES).put(copy).put(SECOND_COPY, copy).array();
-    Path next = directory.resolve("OLDEST.next");
+    Path next = directory.resolve(NEXT_NAME);
     try {
       cleanup.delete(next);
       try (AppendableFile written = AppendableFile.create(next)) {

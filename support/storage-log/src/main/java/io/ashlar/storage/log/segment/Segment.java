@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There, records are written through mapped memory until the file's second fsync. From then on
  * they go through a buffer, with one system call each. An append through mapped memory takes a
  * twentieth of the time, but syncing it takes about ten times as long. A single fsync does not show
- * that more will follow, because a checkpoint fsyncs the segment that it has just begun.
+ * that more will follow, because an application may fsync only when it closes the log or takes a
+ * checkpoint.
  *
  * <p>Two threads use a segment at a time: one appends, one fsyncs. The log's volatile position
  * publishes the appending thread's writes to the syncing thread.
@@ -85,8 +86,10 @@ final class Segment implements AutoCloseable {
   /** The offset up to which the mapped memory has been fsynced. */
   private long mappedForced;
 
-  /** Whether an fsync has completed. The first one also makes the file's name durable. */
+  /** Whether an fsync has completed. */
   private boolean hasBeenForced;
+
+  private volatile boolean isNameDurable;
 
   /** Set by the syncing thread, or by another one after the last fsync of this segment. */
   private volatile boolean closed;
@@ -271,7 +274,10 @@ final class Segment implements AutoCloseable {
     if (needed > LogLayout.LARGEST_FILE) {
       throw new StorageException(file.path() + " is full at " + end + " bytes", null);
     }
-    long size = roundUp(needed, isLazy ? Math.min(stepBytes, SMALL_STEP_BYTES) : stepBytes);
+    // A small file doubles, so that a short run neither writes nor fsyncs a whole step of zeros.
+    long step =
+        isLazy ? SMALL_STEP_BYTES : Math.max(SMALL_STEP_BYTES, Long.highestOneBit(allocated));
+    long size = roundUp(needed, (int) Math.min(stepBytes, step));
     file.extend(allocated, size);
     allocated = size;
     grown = true;
@@ -301,9 +307,15 @@ final class Segment implements AutoCloseable {
     grown = false;
     erased = false;
     file.force(metaData);
-    if (!hasBeenForced) {
+    forceName();
+    hasBeenForced = true;
+  }
+
+  /** Makes the file's name durable, unless it already is. Any thread may call this. */
+  void forceName() {
+    if (!isNameDurable) {
       directory.force();
-      hasBeenForced = true;
+      isNameDurable = true;
     }
   }
 

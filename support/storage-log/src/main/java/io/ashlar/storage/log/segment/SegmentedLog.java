@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.PositionedRecordConsumer;
+import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.StorageException;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Appends records to a chain of segment files. {@link WriteAheadLog} specifies the methods that
  * applications can call. The others let a store control latency and disk space.
  *
- * <p>A log runs in one of two {@linkplain LogMode modes}: standalone in a directory of its own, or
- * embedded in the directory of a store.
+ * <p>A log runs in one of three {@linkplain LogMode modes}: standalone, in a directory of its own
+ * under a store's manifest, or embedded in the directory of a store.
  *
  * <h2>Implementation</h2>
  *
@@ -179,6 +180,45 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   /**
+   * Recovers or creates a log in a directory of its own, whose store records where recovery begins.
+   * To take a checkpoint, the store calls {@link #roll} and {@link #syncName}, stores the position
+   * durably as the manifest's start, and calls {@link #release}.
+   *
+   * @param recovered receives the records from the start of the manifest's segment on, or in an
+   *     earlier format those after the manifest's position
+   */
+  public static SegmentedLog openWithManifest(
+      Path directory, LogOptions options, LogManifest manifest, RecordConsumer recovered) {
+    StoreDirectory locked = StoreDirectory.lock(directory, StoreKind.LOG, true);
+    SegmentedLog log = null;
+    try {
+      ManifestRecovery recovery = new ManifestRecovery(locked, manifest, recovered);
+      RecoveryResult result = recovery.run();
+      LogMode mode = new ManifestMode(locked, manifest);
+      log = new SegmentedLog(locked, mode, recovery.nextSegment(), options, result);
+      recovery.finish(log);
+      return log;
+    } catch (Throwable e) {
+      try (locked) {
+        if (log != null) {
+          log.close();
+        }
+      } catch (StorageException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  /** Reads a log of {@link #openWithManifest} that is not open, and changes nothing. */
+  public static RecoveryResult replayWithManifest(
+      Path directory, LogManifest manifest, RecordConsumer records) {
+    try (StoreDirectory locked = StoreDirectory.lockToRead(directory, StoreKind.LOG)) {
+      return new ManifestRecovery(locked, manifest, records).run();
+    }
+  }
+
+  /**
    * Creates a log for a store that keeps track of the oldest needed segment itself, for example in
    * a manifest. If the directory already contains segments, first recover them with {@link
    * LogRecovery#replay}, which truncates the torn tail and makes the rest durable. The new log
@@ -197,7 +237,7 @@ public final class SegmentedLog implements AutoCloseable {
         directory, new EmbeddedMode(), firstNumber, options, new RecoveryResult(0, null));
   }
 
-  /** Returns the result of the recovery that {@link #openStandalone} performed. */
+  /** Returns the result of the recovery that has opened this log. */
   public RecoveryResult recovery() {
     return recovery;
   }
@@ -393,6 +433,21 @@ public final class SegmentedLog implements AutoCloseable {
     commits.await(position);
   }
 
+  /**
+   * Makes the name of a segment of this run durable, but none of the log's records.
+   *
+   * @throws StorageException if the name may not be durable. The log then accepts no more records
+   */
+  public void syncName(long number) {
+    commits.requireUsable();
+    try {
+      segments.stream().filter(segment -> segment.number() == number).forEach(Segment::forceName);
+    } catch (Throwable e) {
+      commits.fail(e);
+      throw e;
+    }
+  }
+
   private void requireWritten(long position) {
     if (position > written()) {
       throw new IllegalArgumentException(
@@ -459,7 +514,8 @@ public final class SegmentedLog implements AutoCloseable {
       }
     }
     directory.verifyIdentity(); // Records in a deleted directory must not be acknowledged.
-    // Record only the start of the segment, so that the control file is written once per segment
+    // Record only the start of the segment, so that the control file or manifest is written once
+    // per segment
     // instead of once per fsync.
     mode.recordDurable(Positions.of(LogPosition.segment(target), SegmentHeader.END));
     fsyncs.add(System.nanoTime() - beginNanos);

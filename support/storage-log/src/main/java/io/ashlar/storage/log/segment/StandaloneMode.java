@@ -1,10 +1,7 @@
 package io.ashlar.storage.log.segment;
 
-import io.ashlar.storage.log.LogOptions;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The mode of a log in a directory of its own. The log holds the lock, records in a {@link
@@ -48,22 +45,6 @@ final class StandaloneMode implements LogMode {
   @Override
   public boolean managesDiskSpace() {
     return true;
-  }
-
-  @Override
-  public void replenishReserve(SegmentFiles files) {
-    files.replenishReserve();
-  }
-
-  @Override
-  public void requireReserve(SegmentFiles files) {
-    files.requireReserve();
-  }
-
-  @Override
-  public @Nullable Segment openReserve(
-      SegmentFiles files, long number, LogOptions options, ByteBuffer gathered) {
-    return files.openReserve(number, options, gathered);
   }
 
   @Override
