@@ -49,9 +49,11 @@ public final class BTreeStore implements AutoCloseable {
   private final KeyCodecCheck keyCodecs = new KeyCodecCheck();
   private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
 
-  /** Set while a thread runs the function of a transaction. */
-  @SuppressWarnings("ThreadLocalUsage") // A function may use another store.
-  private final ThreadLocal<Boolean> isInFunction = ThreadLocal.withInitial(() -> false);
+  /**
+   * Bound while a thread runs the function of a transaction. Each store has its own, because a
+   * function may use another store.
+   */
+  private final ScopedValue<Transaction> running = ScopedValue.newInstance();
 
   private BTreeStore(Path directory, BTreeOptions options) {
     this.directory = directory;
@@ -253,18 +255,13 @@ public final class BTreeStore implements AutoCloseable {
 
   private <R extends @Nullable Object, X extends Exception> R run(
       CheckedFunction<Transaction, R, X> function, Transaction tx) throws X {
-    isInFunction.set(true);
-    try {
-      return function.apply(tx);
-    } finally {
-      isInFunction.set(false);
-    }
+    return ScopedValue.where(running, tx).call(() -> function.apply(tx));
   }
 
   /** Throws an exception unless this thread may use a tree without a transaction or snapshot. */
   void requireDirectAccess(String treeName) {
     engine.requireOpen();
-    if (isInFunction.get()) {
+    if (running.isBound()) {
       throw new IllegalStateException(
           "tree '%s' was called directly inside the function of useTransaction, inTransaction or update, so the call would not be part of that transaction; use in(tx), as in store.useTransaction(tx -> tree.in(tx).put(key, value))"
               .formatted(treeName));
@@ -272,7 +269,7 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   void requireOutsideFunction() {
-    if (isInFunction.get()) {
+    if (running.isBound()) {
       throw new IllegalStateException(
           "read, snapshot, commit and further transactions cannot be nested inside useTransaction or inTransaction; use the transaction that was passed in, which commits when the function returns");
     }

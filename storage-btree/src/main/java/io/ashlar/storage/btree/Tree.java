@@ -40,12 +40,12 @@ import org.jspecify.annotations.Nullable;
 public final class Tree<K, V> {
   private final BTreeStore store;
   private final KeySpace<K, V> space;
-  private final KeyCodecCheck keyCodecs;
+  private final KeyCodecCheck.OfHandle keyCheck;
 
   Tree(BTreeStore store, KeySpace<K, V> space, KeyCodecCheck keyCodecs) {
     this.store = store;
     this.space = space;
-    this.keyCodecs = keyCodecs;
+    keyCheck = keyCodecs.ofHandle(space.name, space.keys);
   }
 
   /** {@return the name of this tree} */
@@ -335,7 +335,9 @@ public final class Tree<K, V> {
               .formatted(view, this, view.store));
     }
     view.state.requireOpen();
-    keyCodecs.require(space.name, space.keys, () -> space.firstKey(view.state.committed()));
+    if (!keyCheck.hasPassed()) {
+      keyCheck.run(() -> space.firstKey(view.state.committed()));
+    }
     view.state.requireReadable(space.codecs);
   }
 

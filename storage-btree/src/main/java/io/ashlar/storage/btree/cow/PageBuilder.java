@@ -49,7 +49,8 @@ public final class PageBuilder {
     return pager;
   }
 
-  long version() {
+  /** Returns the number of the new version. */
+  public long version() {
     return version;
   }
 

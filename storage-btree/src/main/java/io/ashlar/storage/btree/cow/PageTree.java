@@ -6,6 +6,7 @@ import io.ashlar.storage.btree.page.PageLayout;
 import io.ashlar.storage.btree.page.PageWriter;
 import io.ashlar.storage.btree.page.Pager;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable version of the B+tree, identified by its root page. Thread-safe. */
@@ -97,8 +98,11 @@ public record PageTree(Pager pager, Page root) {
     if (!(content instanceof Branch branch)) {
       return target.create(page.born(), page.entries(), content);
     }
-    Page[] children = new Page[branch.children().length];
-    Arrays.setAll(children, i -> copy(branch.children()[i], target, writer));
+    List<Page> originals = Arrays.asList(branch.children());
+    Page[] children =
+        PageLayout.level(branch.separators()) == 1
+            ? pager.copyLeaves(originals, target)
+            : originals.stream().map(child -> copy(child, target, writer)).toArray(Page[]::new);
     Page copy =
         target.create(page.born(), page.entries(), new Branch(branch.separators(), children));
     writer.write(copy);

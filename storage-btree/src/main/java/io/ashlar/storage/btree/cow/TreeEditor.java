@@ -8,6 +8,7 @@ import io.ashlar.storage.btree.page.PageLayout;
 import io.ashlar.storage.btree.page.Pager;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +55,27 @@ public final class TreeEditor {
     deleted.forEach(editor::delete);
     editor.mayHaveChunks = false;
     editor.write(edits);
-    editor.obsoleteChunks.forEach(editor::delete);
+    editor.mergeAdjacent(editor.obsoleteChunks).forEach(editor::delete);
     return editor.root;
+  }
+
+  /**
+   * Merges ranges between which the tree has no entry. Deleting each value's chunks separately
+   * would rebuild a path for each, whereas the leaves inside one large range are just dropped.
+   */
+  private List<KeyRange> mergeAdjacent(List<KeyRange> ranges) {
+    if (ranges.size() < 2) {
+      return ranges;
+    }
+    ranges.sort(Comparator.comparing(KeyRange::from, Keys.ORDER));
+    PageTree tree = new PageTree(pager, root);
+    List<KeyRange> merged = new ArrayList<>();
+    for (KeyRange range : ranges) {
+      boolean continues =
+          !merged.isEmpty() && tree.count(new KeyRange(merged.getLast().to(), range.from())) == 0;
+      merged.add(continues ? new KeyRange(merged.removeLast().from(), range.to()) : range);
+    }
+    return merged;
   }
 
   /**

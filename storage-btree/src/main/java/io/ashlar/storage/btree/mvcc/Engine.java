@@ -65,6 +65,9 @@ public final class Engine implements AutoCloseable {
   /** If less disk space than this is free, opening releases the reserve to begin a log segment. */
   private static final int MIN_BYTES_TO_OPEN = 64 << 10;
 
+  /** A recovery applies its commits in batches that take this fraction of the memory. */
+  private static final int REPLAY_BATCHES_PER_MEMORY = 8;
+
   /** A commit that cannot be written is retried once, after a checkpoint has freed space. */
   private enum Attempt {
     FIRST,
@@ -122,7 +125,8 @@ public final class Engine implements AutoCloseable {
         new Versions(
             new Version(meta.version(), new PageTree(pager, meta.root()), /* syncPosition= */ 0));
     checkpoints = new Checkpoints(versions, map, options.memoryBytes());
-    log = new RedoLog(directory.resolve(StoreFiles.LOG), file.meta(), options, this::redo);
+    Replay replay = new Replay(options.memoryBytes() / REPLAY_BATCHES_PER_MEMORY, this::redo);
+    log = new RedoLog(directory.resolve(StoreFiles.LOG), file.meta(), options, replay);
     scheduler =
         new CheckpointScheduler(options, pager.cache(), log, checkpoints, this::checkpointIf);
     if (!options.readOnly()) {
@@ -161,23 +165,18 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  private void redo(WriteSet writes) {
-    PageBuilder builder = nextBuilder();
-    versions.publish(
-        add(
-            builder,
-            writes.applyTo(builder, versions.latest().tree.root()),
-            /* syncPosition= */ 0));
+  private void redo(WriteSet writes, long commits) {
+    PageBuilder builder = builderOf(versions.latest().number + commits);
+    Page root = writes.applyTo(builder, versions.latest().tree.root());
+    versions.publish(add(builder, root, /* syncPosition= */ 0));
   }
 
-  private PageBuilder nextBuilder() {
-    return new PageBuilder(
-        pager, versions.latest().number + 1, options.readOnly() ? page -> {} : checkpoints::spill);
+  private PageBuilder builderOf(long version) {
+    return new PageBuilder(pager, version, options.readOnly() ? page -> {} : checkpoints::spill);
   }
 
   private Version add(PageBuilder builder, Page root, long syncPosition) {
-    Version next =
-        new Version(versions.latest().number + 1, new PageTree(pager, root), syncPosition);
+    Version next = new Version(builder.version(), new PageTree(pager, root), syncPosition);
     versions.add(next, builder.replaced());
     return next;
   }
@@ -264,7 +263,7 @@ public final class Engine implements AutoCloseable {
       Attempt attempt) {
     versions.reclaim();
     Version latest = versions.latest();
-    PageBuilder builder = nextBuilder();
+    PageBuilder builder = builderOf(latest.number + 1);
     Page root;
     long position;
     try {

@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,8 +68,8 @@ final class RedoLog implements AutoCloseable {
 
   private volatile @Nullable StorageException failure;
 
-  /** Opens the log, and passes each commit after a checkpoint to a consumer. */
-  RedoLog(Path directory, MetaCopies copies, BTreeOptions options, Consumer<WriteSet> redo) {
+  /** Opens the log, and passes each commit after a checkpoint to a replay, which it flushes. */
+  RedoLog(Path directory, MetaCopies copies, BTreeOptions options, Replay redo) {
     this.directory = directory;
     manifest = new MetaManifest(copies);
     MetaPage meta = copies.committed();
@@ -94,6 +93,7 @@ final class RedoLog implements AutoCloseable {
         log = null;
         if (StoreFiles.hasFiles(directory)) { // A backup has no log.
           dropped = SegmentedLog.replayWithManifest(directory, manifest, records).corruption();
+          redo.flush();
         }
       } else {
         log =
@@ -104,7 +104,8 @@ final class RedoLog implements AutoCloseable {
                     .withStepBytes(step)
                     .withSpares(1),
                 manifest,
-                records);
+                records,
+                redo::flush);
         dropped = log.recovery().corruption();
       }
     } catch (IllegalArgumentException e) {
@@ -124,7 +125,7 @@ final class RedoLog implements AutoCloseable {
     }
   }
 
-  private void replay(ByteBuffer record, Consumer<WriteSet> redo) {
+  private void replay(ByteBuffer record, Replay redo) {
     int length = record.remaining();
     CommitFormat commit = CommitFormat.decode(record);
     if (commit.storeId() != storeId) {
@@ -138,7 +139,7 @@ final class RedoLog implements AutoCloseable {
       throw new CorruptionException(
           "it has commit " + commit.version() + " instead of " + lastReplayed);
     }
-    redo.accept(commit.writes());
+    redo.add(commit.writes());
   }
 
   private CorruptionException mismatch(String finding, @Nullable Throwable cause) {

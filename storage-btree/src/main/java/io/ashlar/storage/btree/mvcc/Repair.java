@@ -46,8 +46,10 @@ public final class Repair {
           repair::add,
           losses::add);
       repair.commit(repair.batch);
+      // Each commit is copied at once, so that corruption costs only the later ones.
+      Replay commits = new Replay(/* maxBytes= */ 0, (writes, count) -> repair.commit(writes));
       try (RedoLog log =
-          new RedoLog(source.resolve(StoreFiles.LOG), file.meta(), reading, repair::commit)) {
+          new RedoLog(source.resolve(StoreFiles.LOG), file.meta(), reading, commits)) {
         log.droppedTail().ifPresent(tail -> losses.add("possibly the last commits: " + tail));
       } catch (CorruptionException e) {
         losses.add("the last commits: " + e.getMessage());

@@ -9,6 +9,8 @@ import io.ashlar.storage.btree.cow.TreeEditor;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.btree.page.Page;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -123,6 +125,22 @@ final class WriteSet {
       }
     }
     return null;
+  }
+
+  /**
+   * Returns whether a range has an entry that is not a deletion. Unlike {@link #firstPut}, this
+   * sorts the entries instead of building their search tree, which suits a transaction's end.
+   */
+  boolean finallyPutsInto(KeyRange range) {
+    if (!(inOrder() instanceof List<Cell> sorted)) {
+      return firstPut(range) != null;
+    }
+    int found =
+        Collections.binarySearch(
+            sorted, Cell.of(range.from(), null), Comparator.comparing(Cell::key, Keys.ORDER));
+    return sorted.subList(found < 0 ? ~found : found, sorted.size()).stream()
+        .takeWhile(entry -> range.contains(entry.key()))
+        .anyMatch(entry -> !entry.isDeletion());
   }
 
   /** Returns the size on the heap, which exceeds the size in the log. */

@@ -77,7 +77,7 @@ final class WritingCodecs {
                 writers.stream()
                     .noneMatch(each -> each.name().equals(later.name()) && each.contradicts(later)))
             .forEachOrdered(writers::add);
-        writers.removeIf(each -> !hasPuts(each));
+        writers.removeIf(each -> !writes.finallyPutsInto(NotedTree.rangeOf(each.name())));
         notes.record(
             writers,
             latest.number,

@@ -140,9 +140,14 @@ public final class PageFile implements AutoCloseable {
     writes.add(count);
   }
 
-  /** Grows the file from {@code pages} to {@code newPages}. If that fails, it keeps its size. */
+  /**
+   * Grows the file from {@code pages} to {@code newPages}. If that fails, it keeps its size. A file
+   * that is being created is discarded after any failure, so it sets no space aside.
+   */
   void extend(int pages, int newPages) {
-    channel.extend((long) pages * pageBytes, (long) newPages * pageBytes);
+    if (meta != null) {
+      channel.extend((long) pages * pageBytes, (long) newPages * pageBytes);
+    }
   }
 
   void truncate(int pages) {

@@ -2,8 +2,10 @@ package io.ashlar.storage.btree.page;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Creates, loads and reclaims the pages of one file. Thread-safe. */
@@ -65,6 +67,25 @@ public final class Pager {
         file.read(leaves.subList(from, to), (page, leaf) -> reader.accept(leaf));
       }
     }
+  }
+
+  /**
+   * Returns dirty copies of leaves in another file. Those that are adjacent in this file are read
+   * with one system call, and none is cached.
+   */
+  public Page[] copyLeaves(List<Page> leaves, Pager target) {
+    List<Page> copies = new ArrayList<>(leaves.size());
+    BiConsumer<Page, byte[]> copy =
+        (page, leaf) -> copies.add(target.create(page.born(), page.entries(), leaf));
+    for (int from = 0, to; from < leaves.size(); from = to) {
+      to = endOfRun(leaves, from);
+      if (to - from == 1) {
+        copy.accept(leaves.get(from), (byte[]) peek(leaves.get(from)));
+      } else {
+        file.read(leaves.subList(from, to), (page, leaf) -> copy.accept(page, leaf.clone()));
+      }
+    }
+    return copies.toArray(Page[]::new);
   }
 
   /** Returns the index after the uncached pages that one read can fetch along with the first. */

@@ -5,6 +5,7 @@ import io.ashlar.storage.log.StorageCodec;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,48 @@ public final class KeyCodecCheck {
   private static final int MAX_NAMES = 1_024;
 
   private final Map<String, StorageCodec<?>> accepted = new ConcurrentHashMap<>();
+
+  /** Counts the events after which a name may have keys of another codec than before. */
+  private final AtomicLong changes = new AtomicLong();
+
+  /**
+   * The check of one handle of a tree. It remembers its own result, so it stays cheap however many
+   * names are in use. Thread-safe.
+   */
+  public final class OfHandle {
+    private static final long NEVER = -1;
+
+    private final String name;
+    private final StorageCodec<?> keys;
+    private volatile long passedAfter = NEVER;
+
+    private OfHandle(String name, StorageCodec<?> keys) {
+      this.name = name;
+      this.keys = keys;
+    }
+
+    /** Returns whether {@link #run} is known to be unnecessary. */
+    public boolean hasPassed() {
+      return passedAfter == changes.get();
+    }
+
+    /** Checks the codec, as {@link KeyCodecCheck#require} does. */
+    public void run(Supplier<byte @Nullable []> firstKey) {
+      long before = changes.get();
+      StorageCodec<?> earlier = accepted.get(name);
+      require(name, keys, firstKey);
+      if (keys.equals(earlier) || (earlier == null && passedAfter != NEVER)) {
+        passedAfter = before;
+      } else if (changes.incrementAndGet() == before + 1) {
+        passedAfter = before + 1; // This codec is new to the name, so the others check again.
+      }
+    }
+  }
+
+  /** Returns the check for a handle that is used many times. */
+  public OfHandle ofHandle(String name, StorageCodec<?> keys) {
+    return new OfHandle(name, keys);
+  }
 
   /**
    * Checks a codec.

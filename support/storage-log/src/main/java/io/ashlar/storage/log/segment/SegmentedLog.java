@@ -186,14 +186,20 @@ public final class SegmentedLog implements AutoCloseable {
    *
    * @param recovered receives the records from the start of the manifest's segment on, or in an
    *     earlier format those after the manifest's position
+   * @param afterLastRecord runs before the manifest changes, and may still fail the opening
    */
   public static SegmentedLog openWithManifest(
-      Path directory, LogOptions options, LogManifest manifest, RecordConsumer recovered) {
+      Path directory,
+      LogOptions options,
+      LogManifest manifest,
+      RecordConsumer recovered,
+      Runnable afterLastRecord) {
     StoreDirectory locked = StoreDirectory.lock(directory, StoreKind.LOG, true);
     SegmentedLog log = null;
     try {
       ManifestRecovery recovery = new ManifestRecovery(locked, manifest, recovered);
       RecoveryResult result = recovery.run();
+      afterLastRecord.run();
       LogMode mode = new ManifestMode(locked, manifest);
       log = new SegmentedLog(locked, mode, recovery.nextSegment(), options, result);
       recovery.finish(log);
@@ -515,8 +521,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
     directory.verifyIdentity(); // Records in a deleted directory must not be acknowledged.
     // Record only the start of the segment, so that the control file or manifest is written once
-    // per segment
-    // instead of once per fsync.
+    // per segment instead of once per fsync.
     mode.recordDurable(Positions.of(LogPosition.segment(target), SegmentHeader.END));
     fsyncs.add(System.nanoTime() - beginNanos);
     return target;

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageCodec;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -98,6 +99,32 @@ class KeyCodecCheckTest {
         .forEach(i -> check.require("day-" + i % 2_000, ints(), this::noKey));
 
     assertThat(reads).hasValue(2_001);
+  }
+
+  @Test
+  void handlesStayCheckedHoweverManyNamesThereAre() {
+    List<KeyCodecCheck.OfHandle> handles =
+        IntStream.range(0, 5_000).mapToObj(i -> check.ofHandle("day-" + i, ints())).toList();
+
+    for (int round = 0; round < 2; round++) {
+      handles.stream().filter(each -> !each.hasPassed()).forEach(each -> each.run(this::noKey));
+    }
+
+    assertThat(handles).allMatch(KeyCodecCheck.OfHandle::hasPassed);
+  }
+
+  @Test
+  void handleChecksAgainAfterAnotherCodecHasUsedItsName() {
+    KeyCodecCheck.OfHandle numbers = check.ofHandle("a", ints());
+    numbers.run(this::noKey);
+    assertThat(numbers.hasPassed()).isTrue();
+
+    check.ofHandle("a", strings()).run(this::noKey);
+
+    assertThat(numbers.hasPassed()).isFalse();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> numbers.run(() -> strings().encode("ann")));
+    assertThat(numbers.hasPassed()).isFalse();
   }
 
   @Test
