@@ -17,7 +17,7 @@ import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 
 /** Ashlar's B+tree store, with serializable transactions. */
-final class AshlarBTreeStore implements TransactionalStore, TreeStore {
+final class AshlarBTreeStore implements TransactionalStore, TreeStore, BulkStore {
   private final BTreeStore store;
   private final Tree<byte[], byte[]> entries;
 
@@ -156,6 +156,16 @@ final class AshlarBTreeStore implements TransactionalStore, TreeStore {
       entries.in(tx).delete(key);
       return value;
     });
+  }
+
+  @Override
+  public void clear() {
+    entries.clear();
+  }
+
+  @Override
+  public void backup(Path folder) {
+    store.backup(folder);
   }
 
   @Override

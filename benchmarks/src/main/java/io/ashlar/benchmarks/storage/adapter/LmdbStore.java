@@ -1,9 +1,13 @@
 package io.ashlar.benchmarks.storage.adapter;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.lmdbjava.ByteBufferProxy;
+import org.lmdbjava.CopyFlags;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
@@ -13,7 +17,7 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /** LMDB. It has no limit on its memory, because it uses the operating system's page cache. */
-final class LmdbStore implements TransactionalStore, TreeStore {
+final class LmdbStore implements TransactionalStore, TreeStore, BulkStore {
   private final Env<ByteBuffer> environment;
   private final Dbi<ByteBuffer> entries;
 
@@ -186,6 +190,23 @@ final class LmdbStore implements TransactionalStore, TreeStore {
       entries.delete(transaction, newKey);
       transaction.commit();
       return value;
+    }
+  }
+
+  @Override
+  public void clear() {
+    try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
+      entries.drop(transaction);
+      transaction.commit();
+    }
+  }
+
+  @Override
+  public void backup(Path folder) throws IOException {
+    environment.copy(folder, CopyFlags.MDB_CP_COMPACT);
+    try (FileChannel copy =
+        FileChannel.open(folder.resolve("data.mdb"), StandardOpenOption.WRITE)) {
+      copy.force(true);
     }
   }
 

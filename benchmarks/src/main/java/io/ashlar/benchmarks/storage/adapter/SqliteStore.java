@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /** SQLite in WAL mode, with one table, one connection and prepared statements. */
-final class SqliteStore implements TransactionalStore {
+final class SqliteStore implements TransactionalStore, BulkStore {
   enum Table {
     /** One B-tree of whole rows, which suits small rows. */
     CLUSTERED(" WITHOUT ROWID"),
@@ -53,7 +53,8 @@ final class SqliteStore implements TransactionalStore {
             "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
                 .formatted(folder.resolve("data"), synchronous, -memoryBytes / 1024));
     try (Statement statement = connection.createStatement()) {
-      statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB)" + table.option);
+      statement.execute(
+          "CREATE TABLE IF NOT EXISTS entries (k BLOB PRIMARY KEY, v BLOB)" + table.option);
     }
     connection.setAutoCommit(false);
     insert = connection.prepareStatement("INSERT OR REPLACE INTO entries VALUES (?, ?)");
@@ -120,6 +121,25 @@ final class SqliteStore implements TransactionalStore {
     delete.executeUpdate();
     connection.commit();
     return value;
+  }
+
+  @Override
+  public void clear() throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.executeUpdate("DELETE FROM entries");
+    }
+    connection.commit();
+  }
+
+  @Override
+  public void backup(Path folder) throws SQLException {
+    connection.setAutoCommit(true);
+    try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
+      vacuum.setString(1, folder.resolve("data").toString());
+      vacuum.execute();
+    } finally {
+      connection.setAutoCommit(false);
+    }
   }
 
   private byte[] select(byte[] key) throws SQLException {
