@@ -47,8 +47,11 @@ final class SecretFinder {
   }
 
   private static boolean hasParts(@Nullable Object value) {
-    return value instanceof Record
-        || value instanceof Map
+    return value instanceof Record || isContainer(value);
+  }
+
+  private static boolean isContainer(@Nullable Object value) {
+    return value instanceof Map
         || value instanceof Map.Entry
         || value instanceof Collection
         || value instanceof Optional
@@ -57,9 +60,8 @@ final class SecretFinder {
 
   private void enqueue(@Nullable Object value) {
     boolean needsSearch =
-        value instanceof Record record
-            ? !secrets.fieldsToSearch(record).isEmpty()
-            : hasParts(value);
+        isContainer(value)
+            || (value instanceof Record record && !secrets.fieldsToSearch(record).isEmpty());
     if (value != null && needsSearch && visited.add(value)) {
       pending.push(value);
     }

@@ -42,6 +42,16 @@ class JsonLineEncoderTest {
   }
 
   @Test
+  void recordThatIsAnEntryIsMaskedByItsKey() {
+    Object[] arguments = {new Transcript.Header("Authorization", "Bearer hunter2")};
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger("a"), Level.INFO, "sent {}", null, arguments);
+
+    assertThat(Logs.JSON.readTree(encoder.encode(event)).get("message").asString())
+        .isEqualTo("sent Header[name=Authorization, text=***]");
+  }
+
+  @Test
   void recordIsMaskedInItsOwnTextAndAmongTheArgumentsOfAMessage() {
     record Card(String iban, String token) {
       @Override

@@ -36,6 +36,24 @@ final class Transcript {
 
   private record Plain(long id, String name) {}
 
+  /** Its fields look harmless, but it is also an entry whose key may name a secret. */
+  record Header(String name, String text) implements Map.Entry<String, String> {
+    @Override
+    public String getKey() {
+      return name;
+    }
+
+    @Override
+    public String getValue() {
+      return text;
+    }
+
+    @Override
+    public String setValue(String value) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
   private record Login(String user, String password, int inputTokens, Object more) {}
 
   /** Prints its secrets without their names. */
@@ -93,7 +111,10 @@ final class Transcript {
       case 6 -> new Card(secret(), secret(), new Login[] {login(depth)});
       case 7 -> fields(depth + 1);
       case 8 -> Optional.of(value(depth + 1));
-      case 9 -> Map.entry(pick(SECRET_KEYS), secret());
+      case 9 ->
+          random.nextBoolean()
+              ? Map.entry(pick(SECRET_KEYS), secret())
+              : new Header(pick(SECRET_KEYS), secret());
       default -> new ArrayList<>(Stream.generate(() -> value(depth + 1)).limit(2).toList());
     };
   }
