@@ -31,6 +31,37 @@ final class ParkedKeys {
         ORDER BY seq LIMIT 1) h
       """;
 
+  /** The index is optional, because creating it at a start would block a large table. */
+  private static final String HAS_LETTER_INDEX =
+      "SELECT FROM pg_index WHERE indexrelid = to_regclass('ashlar_inbox_held_letter') AND indisvalid";
+
+  /**
+   * Dead letters come in bursts that the statistics have not seen yet, so this leaves the planner
+   * no choice: the array is computed first, from the index of the ids, and {@code num_nulls} keeps
+   * it from reading all dead letters by the index of the due times.
+   */
+  private static final String DEAD_LETTER_BY_INDEX =
+      """
+      num_nulls(due_at) = 1 AND key_hash = (
+        SELECT p.key_hash FROM %s
+        WHERE p.inbox = ? AND num_nulls(p.due_at) = 1 AND letter_id = ?
+          AND p.key_hash = ANY (ARRAY(SELECT key_hash FROM ashlar_inbox_held WHERE letter_id = ?))
+        ORDER BY p.failed_at LIMIT 1)
+      FOR NO KEY UPDATE
+      """
+          .formatted(JOIN_FIRST_MESSAGE);
+
+  /** Reads the inbox's dead letters, but not the messages that are held behind them. */
+  private static final String DEAD_LETTER_BY_SCAN =
+      """
+      due_at IS NULL AND key_hash = (
+        SELECT p.key_hash FROM %s
+        WHERE p.inbox = ? AND p.due_at IS NULL AND letter_id = ?
+        ORDER BY p.failed_at LIMIT 1)
+      FOR NO KEY UPDATE
+      """
+          .formatted(JOIN_FIRST_MESSAGE);
+
   /** The SQL for the time of the next retry, which is NULL for a dead letter. */
   private static final String DUE_AT =
       "clock_timestamp() + nullif(?, " + RetryPolicy.NEVER + ") * interval '1 millisecond'";
@@ -100,25 +131,12 @@ final class ParkedKeys {
     reserved.remove(first.message().keyHash());
   }
 
-  /**
-   * Locks the key of a dead letter. Dead letters come in bursts that the statistics have not seen
-   * yet, so the SQL leaves the planner no choice: the array is computed first, from the index of
-   * the ids, and {@code num_nulls} keeps it from reading all dead letters by the index of the due
-   * times.
-   */
   private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
-    String condition =
-        """
-        num_nulls(due_at) = 1 AND key_hash = (
-          SELECT p.key_hash FROM %s
-          WHERE p.inbox = ? AND num_nulls(p.due_at) = 1 AND letter_id = ?
-            AND p.key_hash = ANY (ARRAY(SELECT key_hash FROM ashlar_inbox_held WHERE letter_id = ?))
-          ORDER BY p.failed_at LIMIT 1)
-        FOR NO KEY UPDATE
-        """
-            .formatted(JOIN_FIRST_MESSAGE);
-    return lockFirst(connection, condition, group.id(), group.id(), id, id)
-        .filter(first -> first.message().letterId().equals(id));
+    Optional<First> letter =
+        Sql.first(connection, HAS_LETTER_INDEX, _ -> true).isPresent()
+            ? lockFirst(connection, DEAD_LETTER_BY_INDEX, group.id(), group.id(), id, id)
+            : lockFirst(connection, DEAD_LETTER_BY_SCAN, group.id(), group.id(), id);
+    return letter.filter(first -> first.message().letterId().equals(id));
   }
 
   /**

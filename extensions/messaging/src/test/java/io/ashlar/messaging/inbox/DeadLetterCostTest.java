@@ -92,6 +92,24 @@ class DeadLetterCostTest {
     assertRepairsReadAFewRows();
   }
 
+  @Test
+  void withoutTheIndexARepairReadsNoMessagesThatAreHeldBehindDeadLetters() {
+    test.run("DROP INDEX ashlar_inbox_held_letter");
+    addDeadLetters(3);
+    test.run(
+        """
+        INSERT INTO ashlar_inbox_held (inbox, key_hash, id, id_hash, produced_at, envelope, letter_id)
+        SELECT inbox, key_hash, 'm' || i, gen_random_uuid(), now(), '', gen_random_uuid()
+        FROM ashlar_inbox_parked, generate_series(1, 3000) i WHERE failure = ''
+        """);
+    test.run("ANALYZE ashlar_inbox_parked, ashlar_inbox_held");
+    long before = rowsRead();
+
+    assertThat(inbox.retry("unknown")).isFalse();
+
+    assertThat(rowsRead() - before).isBetween(1L, 100L);
+  }
+
   private void assertRepairsReadAFewRows() {
     long before = rowsRead();
 
