@@ -100,6 +100,23 @@ class PostgresVersionsTest {
   }
 
   @Test
+  void refusalAcrossVersionsNamesAViewThatTheyPrintDifferently() throws SQLException {
+    String schema =
+        """
+        create table orders(id int primary key, cents int);
+        create view summary as select json_array(select id from orders) a, json_object('a':1) b
+        """;
+    Path binaries = MarkdownSnippets.moduleDirectory().resolve("target/postgres17.jar");
+    try (PostgresServer old = PostgresServer.startVersion(binaries, "wal_level=logical")) {
+      pools = List.of(databases.pool(old.createDatabase()), pools.getLast());
+      start(schema, schema);
+
+      assertThatThrownBy(Databases.rebalancer(shop, pools).build()::rebalance)
+          .hasMessageContainingAll("summary", "drop such a view for the move");
+    }
+  }
+
+  @Test
   void namesOfNotNullConstraintsDoNotMatter() throws SQLException {
     start(
         """

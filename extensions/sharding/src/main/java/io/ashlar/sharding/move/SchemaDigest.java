@@ -8,8 +8,12 @@ import java.util.List;
 import java.util.Set;
 
 /** A shard's schema as one line for each object, so that a difference can be named. */
-public record SchemaDigest(String shard, Set<String> lines) {
+public record SchemaDigest(String shard, int majorVersion, Set<String> lines) {
   private static final int REPORTED_LINES = 5;
+
+  private static final String ADVICE_ACROSS_VERSIONS =
+      ". These shards run different versions of PostgreSQL, which may print an equal view"
+          + " differently; drop such a view for the move";
 
   /**
    * Lists the schema, except for objects that may differ between shards: Ashlar's own objects and
@@ -59,7 +63,10 @@ public record SchemaDigest(String shard, Set<String> lines) {
       """;
 
   public static SchemaDigest read(String shard, Connection connection) throws SQLException {
-    return new SchemaDigest(shard, Set.copyOf(Jdbc.strings(connection, QUERY)));
+    return new SchemaDigest(
+        shard,
+        connection.getMetaData().getDatabaseMajorVersion(),
+        Set.copyOf(Jdbc.strings(connection, QUERY)));
   }
 
   /** Rejects a move unless a shard has this schema. */
@@ -69,7 +76,8 @@ public record SchemaDigest(String shard, Set<String> lines) {
       throw Errors.rejected(
           "The schema of shard %s differs from the one that %s had when the move began. It lacks %s, and has in addition %s"
               .formatted(otherShard, shard, without(other), other.without(this)),
-          "Run the missing migrations with migrate(...), and try again");
+          "Run the missing migrations with migrate(...), and try again"
+              + (other.majorVersion == majorVersion ? "" : ADVICE_ACROSS_VERSIONS));
     }
   }
 
