@@ -9,8 +9,10 @@ import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -33,6 +35,9 @@ final class ClusterRoutes implements RedisRoutes {
   private final ClusterTopology topology;
   private final KeyQueues<ClusterRequest<?>> queues;
 
+  /** The results of the requests that are queued or in flight. */
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+
   ClusterRoutes(RedisClient client, ClusterTopology topology) {
     this.client = client;
     this.topology = topology;
@@ -45,9 +50,12 @@ final class ClusterRoutes implements RedisRoutes {
   }
 
   @Override
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself.
   public <T> CompletionStage<T> send(
       byte[] key, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
+    pending.add(result);
+    Object _ = result.whenComplete((_, _) -> pending.remove(result));
     queues.add(key, new ClusterRequest<>(request, result));
     return result;
   }
@@ -139,9 +147,12 @@ final class ClusterRoutes implements RedisRoutes {
         .thenApply(_ -> attempts.stream().<Attempt<?>>map(CompletableFuture::resultNow).toList());
   }
 
+  /** Waits for all earlier requests, because a redirected one could land behind the scan. */
   @Override
   public CompletionStage<List<byte[]>> keys(KeyScanArgs selection) {
-    return new ClusterScan(topology, selection).run();
+    return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+        .exceptionally(_ -> null) // Each request reports its own failure.
+        .thenCompose(_ -> new ClusterScan(topology, selection).run());
   }
 
   @Override

@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ final class Sentinels implements AutoCloseable {
   private final RedisClient client;
   private final RedisURI uri;
   private final List<Sentinel> all;
-  private volatile Sentinel preferred;
+  private final AtomicReference<Sentinel> preferred;
   private volatile boolean isClosed;
 
   /** Creates an object for an address that has at least one Sentinel. */
@@ -39,19 +41,30 @@ final class Sentinels implements AutoCloseable {
     this.client = client;
     this.uri = uri;
     all = uri.getSentinels().stream().map(Sentinel::new).toList();
-    preferred = all.getFirst();
+    preferred = new AtomicReference<>(all.getFirst());
   }
 
   /** Returns the primary's address. The future fails if no Sentinel names one. */
   CompletableFuture<InetSocketAddress> primary() {
     List<Sentinel> order = new ArrayList<>(all);
-    Collections.rotate(order, -order.indexOf(preferred));
+    Collections.rotate(order, -order.indexOf(preferred.get()));
     CompletableFuture<Response> first = new CompletableFuture<>();
     Object _ = ask(order, first).exceptionally(first::completeExceptionally);
     return first.thenApply(response -> {
-      preferred = response.sentinel;
+      preferred.compareAndSet(order.getFirst(), response.sentinel);
       return response.primary;
     });
+  }
+
+  /**
+   * Turns to the next Sentinel if the preferred one names a server that has rejected a write as a
+   * replica. A Sentinel that is cut off from the others can keep naming a former primary.
+   */
+  void reportReplica(@Nullable InetSocketAddress server) {
+    Sentinel asked = Objects.requireNonNull(preferred.get());
+    if (Objects.equals(server, asked.latestAnswer)) {
+      preferred.compareAndSet(asked, all.get((all.indexOf(asked) + 1) % all.size()));
+    }
   }
 
   private record Response(Sentinel sentinel, InetSocketAddress primary) {}
@@ -93,6 +106,7 @@ final class Sentinels implements AutoCloseable {
   /** One Sentinel, with at most one connection and one request in flight. */
   private final class Sentinel {
     private final RedisURI address;
+    private volatile @Nullable InetSocketAddress latestAnswer;
 
     // Guarded by this.
     private @Nullable CompletableFuture<StatefulRedisSentinelConnection<String, String>> connection;
@@ -122,6 +136,7 @@ final class Sentinels implements AutoCloseable {
               .orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
               .thenApply(primary -> {
                 if (primary instanceof InetSocketAddress named) {
+                  latestAnswer = named;
                   return named;
                 }
                 throw new RedisConnectionException(address + " knows no primary named " + name);

@@ -285,6 +285,9 @@ final class TrackingConnection {
         .whenComplete((response, failure) -> {
           if (failure != null && String.valueOf(failure.getMessage()).contains("READONLY")) {
             isDemoted = true;
+            if (sentinels != null) {
+              sentinels.reportReplica(primary);
+            }
           }
         });
   }

@@ -125,6 +125,23 @@ class ClusterMaintenanceTest {
   }
 
   @Test
+  void invalidateAllFollowsAPutThatIsBeingRedirected() {
+    try (RedisCluster cluster = RedisCluster.startOrSkip();
+        TieredCache<String, String> cache = cacheAt(cluster.primary(0).uri())) {
+      cache.invalidateAll(); // The cache now knows the slot's first owner.
+      for (int round = 0; round < 6; round++) {
+        cluster.move(SLOTS.getFirst(), () -> {});
+
+        CompletableFuture<Void> put = cache.putAsync(TAGS.getFirst(), "old");
+        cache.invalidateAll();
+
+        put.join();
+        assertThat(cache.get(TAGS.getFirst())).as("in round %d", round).isNull();
+      }
+    }
+  }
+
+  @Test
   void invalidateAllThrowsWhileASlotStaysInMigration() {
     try (RedisCluster cluster = RedisCluster.startOrSkip();
         TieredCache<String, String> cache = cacheAt(cluster.primary(0).uri())) {

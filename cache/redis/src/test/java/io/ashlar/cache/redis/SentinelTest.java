@@ -123,6 +123,17 @@ class SentinelTest {
     }
   }
 
+  @Test
+  void putsLeaveASentinelThatNamesAReplica() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip()) {
+      group.addStaleSentinel();
+
+      try (TieredCache<String, String> cache = cacheAt(RedisURI.create(group.uri()))) {
+        await().atMost(RedisServer.TIME_LIMIT).until(() -> putInto(cache).test(1));
+      }
+    }
+  }
+
   private static TieredCache<String, String> cacheAt(RedisURI uri) {
     RedisStore store = RedisStore.builder(List.of(uri)).prefix("p:").connect();
     return TieredCache.of(Cache.builder().maximumSize(100), store, new Texts());

@@ -65,6 +65,13 @@ final class Primary implements AutoCloseable {
     return !address.equals(inUse.getAndSet(address));
   }
 
+  /** Reports that the server of the latest connection has rejected a write as a replica. */
+  void reportReplica() {
+    if (sentinels != null) {
+      sentinels.reportReplica(inUse.get());
+    }
+  }
+
   private static InetSocketAddress ask(Sentinels sentinels) {
     try {
       return sentinels.primary().get();

@@ -137,6 +137,9 @@ final class QueueScript {
         reply.cancel(false); // Otherwise Lettuce would send it when it has reconnected.
       }
     } catch (MessagingException | RedisException | CancellationException e) {
+      if (isFromReplica(e)) {
+        primary.reportReplica();
+      }
       // A connection attempt that is still in progress is kept. It has the Redis client's own
       // timeouts, which leave enough time for a handshake.
       if (connection.isDone() && needsNewConnection(e)) {
@@ -155,7 +158,11 @@ final class QueueScript {
    */
   private static boolean needsNewConnection(RuntimeException failure) {
     return !(failure.getCause() instanceof RedisCommandExecutionException)
-        || failure.toString().contains("READONLY You");
+        || isFromReplica(failure);
+  }
+
+  private static boolean isFromReplica(RuntimeException failure) {
+    return failure.toString().contains("READONLY You");
   }
 
   /** Connects in another thread, because Lettuce would block beyond the caller's deadline. */

@@ -3,6 +3,7 @@ package io.ashlar.messaging.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.testkit.redis.RedisServer;
@@ -61,6 +62,16 @@ class SentinelTest {
     try (RedisClient client = RedisClient.create(group.uri());
         TaskQueue<String> queue = queue(client)) {
       assertThat(queue.submit("x").isNew()).isTrue();
+    }
+  }
+
+  @Test
+  void submissionsLeaveASentinelThatNamesAReplica() {
+    group.addStaleSentinel();
+
+    try (RedisClient client = RedisClient.create(group.uri());
+        TaskQueue<String> queue = queue(client)) {
+      await().atMost(RedisServer.TIME_LIMIT).until(() -> submitTo(queue).test(1));
     }
   }
 

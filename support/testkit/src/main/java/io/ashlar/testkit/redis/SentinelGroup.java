@@ -64,14 +64,24 @@ public final class SentinelGroup implements AutoCloseable {
   }
 
   /**
+   * Starts a Sentinel that comes first in {@link #uri} and names the replica, as one does that has
+   * missed a failover.
+   */
+  public void addStaleSentinel() {
+    sentinels.addFirst(RedisServer.startSentinel(replica));
+  }
+
+  /**
    * Gives each Sentinel a user with only the rights that its documentation recommends for
    * applications. Needs Redis 7 or newer.
    *
    * @param name the user's name
    * @param password the user's password
+   * @param furtherRights rules of {@code ACL SETUSER} that follow the recommended ones
    */
-  public void addApplicationUser(String name, String password) {
-    String command = "ACL SETUSER " + name + " on >" + password + " " + APPLICATION_RIGHTS;
+  public void addApplicationUser(String name, String password, String... furtherRights) {
+    String rights = (APPLICATION_RIGHTS + " " + String.join(" ", furtherRights)).strip();
+    String command = "ACL SETUSER " + name + " on >" + password + " " + rights;
     sentinels.forEach(each -> Resp.await(each, command, "OK"));
   }
 
