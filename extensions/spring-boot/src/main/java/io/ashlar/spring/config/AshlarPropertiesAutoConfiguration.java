@@ -42,9 +42,9 @@ class AshlarPropertiesAutoConfiguration {
 
   /** An older Boot has other class names, so parts of the starter would silently stay inactive. */
   static void requireSupportedBoot(@Nullable String version) {
-    if (version != null && version.matches("[1-3]\\..*")) {
+    if (version != null && version.matches("([1-3]|4\\.0)\\..*")) {
       throw new IllegalStateException(
-          "Ashlar's starter needs Spring Boot 4 or newer, but this is "
+          "Ashlar's starter needs Spring Boot 4.1 or newer, but this is "
               + version
               + ": upgrade Spring Boot, or remove ashlar-spring-boot-starter");
     }

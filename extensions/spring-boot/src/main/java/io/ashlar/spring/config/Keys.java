@@ -23,6 +23,11 @@ import org.springframework.util.ObjectUtils;
 
 /** Turns the keys of rate limits and shared caches into strings. */
 public final class Keys {
+  /** The types of Spring Data that print everything they hold, and hold no application's object. */
+  private static final String SPRING_DATA_VALUES =
+      "org\\.springframework\\.data\\.domain\\.(PageRequest|Sort|Sort\\$Order|Sort\\$TypedSort"
+          + "|OffsetScrollPosition|(Float|Double|Number)Vector|Score|Similarity)";
+
   /**
    * Whether the strings of a class identify its values. An application's {@code toString} may show
    * only a name, which different users share.
@@ -31,8 +36,8 @@ public final class Keys {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-          return type.getName()
-                  .matches("(java|sun)\\..*|org\\.springframework\\.data\\.domain\\..*")
+          return (type.getName().matches("(java|sun)\\..*")
+                  || type.getName().matches(SPRING_DATA_VALUES))
               && ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
         }
       };
@@ -149,14 +154,20 @@ public final class Keys {
   }
 
   /**
-   * Returns the components of Spring Data's paging types that have no {@code toString}, or null for
-   * any other key. They are matched by name, because the application may lack Spring Data.
+   * Returns the components of Spring Data's paging types whose strings do not identify them, or
+   * null for any other key. They are matched by name, because the application may lack Spring Data.
    */
   private static @Nullable Collection<?> partsOfPaging(Object key) {
     return switch (key.getClass().getName()) {
       case "org.springframework.data.domain.Unpaged" -> List.of(field(key, "sort"));
       case "org.springframework.data.domain.Limit$Limited" -> List.of(field(key, "max"));
       case "org.springframework.data.domain.Limit$Unlimited" -> List.of();
+      case "org.springframework.data.domain.KeysetScrollPosition" ->
+          List.of(field(key, "direction"), field(key, "keys"));
+      case "org.springframework.data.domain.Range" ->
+          List.of(field(key, "lowerBound"), field(key, "upperBound"));
+      case "org.springframework.data.domain.Range$Bound" ->
+          List.of(field(key, "value"), field(key, "inclusive"));
       default -> null;
     };
   }
