@@ -1,5 +1,6 @@
 package io.ashlar.messaging.task;
 
+import io.ashlar.resilience.concurrent.Blocking;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
@@ -74,7 +75,7 @@ final class Primary implements AutoCloseable {
 
   private static InetSocketAddress ask(Sentinels sentinels) {
     try {
-      return sentinels.primary().get();
+      return Blocking.get(sentinels.primary());
     } catch (ExecutionException e) {
       throw new RedisConnectionException(
           "no Sentinel has named the primary: " + e.getCause(), e.getCause());
