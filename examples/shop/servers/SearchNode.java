@@ -5,14 +5,14 @@ import org.opensearch.common.settings.Settings;
 import org.opensearch.node.InternalSettingsPreparer;
 import org.opensearch.node.Node;
 import org.opensearch.plugins.PluginInfo;
-import org.opensearch.transport.Netty4Plugin;
+import org.opensearch.transport.Netty4ModulePlugin;
 
 /** One node of OpenSearch on loopback. The arguments are its directory and its port. */
 public class SearchNode extends Node {
   SearchNode(Settings settings) {
     super(
         InternalSettingsPreparer.prepareEnvironment(settings, Map.of(), null, () -> "logs"),
-        List.of(plugin(Netty4Plugin.class)),
+        List.of(plugin(Netty4ModulePlugin.class)),
         true);
   }
 
