@@ -15,13 +15,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a checkpoint does for the log, what it spares, and which damage an opening notices. */
@@ -56,6 +60,61 @@ class CheckpointLogTest {
     assertThat(fsyncsOfOpenPutAndClose(0)).as("with the creation").isLessThanOrEqualTo(16);
     assertThat(fsyncsOfOpenPutAndClose(1)).isLessThanOrEqualTo(8);
     assertThat(fsyncsOfOpenPutAndClose(2)).isLessThanOrEqualTo(8);
+  }
+
+  /** File systems make the names of new files durable long before their content. */
+  @ParameterizedTest
+  @EnumSource(CrashPolicy.class)
+  void freshCopyOfAStoreSurvivesACrashAfterADurableCommit(CrashPolicy policy) throws IOException {
+    try (BTreeStore original = Stores.open(disk)) {
+      Stores.put(original, 0, 50, "copied");
+    }
+    Map<Path, byte[]> contents = new HashMap<>();
+    try (Stream<Path> files = Files.walk(Stores.directory(disk))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        contents.put(file, Files.readAllBytes(file));
+        Files.write(file, new byte[0]);
+      }
+    }
+    disk.sync();
+    for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
+
+    try (BTreeStore copy = Stores.open(disk)) {
+      putDurably(copy, 50);
+
+      assertThat(Stores.afterCrash(disk, policy)).hasSize(51);
+    }
+  }
+
+  @Test
+  void closingKeepsBufferedCommitsAlthoughASpareCannotBeDeleted() {
+    try (BTreeStore store = openBuffered(disk)) {
+      Stores.put(store, 0, 1, "before");
+      store.checkpoint();
+      Stores.put(store, 1, 2, "after");
+      disk.inject(FileFault.ioError(), operation -> operation.kind() == OperationKind.DELETE);
+    }
+
+    assertThat(Stores.afterCrash(disk, CrashPolicy.LOSE_UNSYNCED)).containsOnlyKeys(0, 1);
+  }
+
+  @Test
+  void nextFsyncRepeatsAFailedWriteOfTheDurablePosition() {
+    fsyncsOfOpenPutAndClose(0);
+    try (BTreeStore store = openBuffered(disk)) {
+      disk.injectAt(
+          1,
+          FileFault.ioError(),
+          operation ->
+              operation.kind() == OperationKind.WRITE && operation.path().endsWith("pages"));
+
+      putDurably(store, 1);
+      putDurably(store, 2);
+
+      assertLossOfTheLastSegmentIsNoticed(disk);
+    }
   }
 
   @Test

@@ -573,9 +573,12 @@ public final class Engine implements AutoCloseable {
         checkpoints.awaitIdle();
         if (commitFailure == null && !options.readOnly()) {
           requireFiles();
-          log.setConservingSpace(true); // The last segment gets no record, and must stay small.
-          checkpoints.take(log, () -> {});
-          log.seal();
+          try {
+            log.setConservingSpace(true); // The last segment gets no record, and must stay small.
+          } finally { // A spare that cannot be deleted must not cost the buffered commits.
+            checkpoints.take(log, () -> {});
+            log.seal();
+          }
         }
       } catch (StorageException e) {
         LOG.warn("The store in {} was not closed cleanly, and will replay its log", directory, e);

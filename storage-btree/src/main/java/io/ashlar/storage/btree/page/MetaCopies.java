@@ -45,12 +45,16 @@ public final class MetaCopies {
 
   private volatile MetaPage committed;
 
+  /** The durable position in the last copy that was written without a failure. */
+  private volatile long writtenPosition;
+
   /** Reads the copies. */
   MetaCopies(UninterruptibleChannel channel) {
     this.channel = channel;
     committed = readNewest(channel);
     openCopy = committed;
-    durablePosition = new AtomicLong(committed.durablePosition());
+    writtenPosition = committed.durablePosition();
+    durablePosition = new AtomicLong(writtenPosition);
   }
 
   /** Writes both copies of a new file, and makes the whole file durable. */
@@ -84,7 +88,8 @@ public final class MetaCopies {
 
   /**
    * Makes sure that the newest checkpoint is durable, before any page of an older one is reused.
-   * After a kill or a failed fsync, a copy may be in the page cache only.
+   * After a kill or a failed fsync, a copy may be in the page cache only, and so may the whole file
+   * if an operator has just copied the store.
    */
   void prepareForWriting() {
     MetaPage first = MetaPage.read(channel, FIRST);
@@ -94,14 +99,14 @@ public final class MetaCopies {
       return;
     }
     // The first copy was durable before the second was written. The second is written again,
-    // because
-    // after a failed fsync the operating system would skip it in the next one.
+    // because after a failed fsync the operating system would skip it in the next one.
     lock.lock();
     try {
       write();
     } finally {
       lock.unlock();
     }
+    channel.force(/* metaData= */ true);
   }
 
   /** {@return the last checkpoint that was committed, or that the file had when it was opened} */
@@ -173,23 +178,26 @@ public final class MetaCopies {
 
   /** Records that the log is durable up to a position. This neither blocks nor fails. */
   public void raiseDurablePosition(long position) {
-    if (position > durablePosition.get()) {
+    if (position > writtenPosition) {
       durablePosition.accumulateAndGet(position, Math::max);
       writeDurablePosition();
     }
   }
 
-  /** Does nothing while another thread has the lock, which calls this method afterwards. */
+  /** Does nothing while another thread has the lock, which checks the position afterwards. */
   private void writeDurablePosition() {
-    if (lock.tryLock()) {
+    while (writtenPosition < durablePosition.get()) {
+      if (!lock.tryLock()) {
+        return;
+      }
       try {
         // An earlier format has no such field. The checkpoint that converts it writes the position.
-        if (openCopy.format() == MetaPage.FORMAT
-            && openCopy.durablePosition() < durablePosition.get()) {
-          write();
+        if (openCopy.format() != MetaPage.FORMAT) {
+          return;
         }
+        write();
       } catch (StorageException e) {
-        // The log is durable regardless, and the next checkpoint repeats the write.
+        return; // The log is durable regardless, and its next fsync repeats the write.
       } finally {
         lock.unlock();
       }
@@ -205,6 +213,7 @@ public final class MetaCopies {
     mayBeTorn = true;
     channel.write(openCopy.encode(), offsetOf(openSlot));
     mayBeTorn = false;
+    writtenPosition = openCopy.durablePosition();
   }
 
   private static long offsetOf(int slot) {
