@@ -137,7 +137,7 @@ public class WholeStoreBenchmark {
     }
   }
 
-  /** What a command-line program does in each run. */
+  /** One run of a command-line program. */
   @Benchmark
   public void openPutAndClose(Closed closed) throws Exception {
     try (MeasuredStore store =

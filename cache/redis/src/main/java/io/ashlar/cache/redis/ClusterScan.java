@@ -94,7 +94,7 @@ final class ClusterScan {
   }
 
   /**
-   * What a server says about itself.
+   * The state that a server reports about itself.
    *
    * @param epoch its configuration epoch
    * @param slots the slots that it owns and is not migrating

@@ -1,6 +1,6 @@
 package io.ashlar.storage.log.segment;
 
-/** What a store records about its log, together with its checkpoint. Thread-safe. */
+/** A store's record of its log, which it keeps together with its checkpoint. Thread-safe. */
 public interface LogManifest {
   /**
    * Returns the position after the last record of the checkpoint, or 0 if the store has had no log
