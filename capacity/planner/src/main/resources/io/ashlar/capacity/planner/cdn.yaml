@@ -1,7 +1,7 @@
 model: Images for the whole world
 about: >
   Images and short videos for a hundred million daily users, served from 40 points of presence
-  (PoPs) with an origin shield. docs/design.md explains the design. Storage costs the same with and
+  (PoPs) with an origin shield. Ashlar's course explains the design. Storage costs the same with and
   without the CDN, and is left out. The prices are examples, not offers.
 features: [view images, watch video, purge]
 month: 730 h

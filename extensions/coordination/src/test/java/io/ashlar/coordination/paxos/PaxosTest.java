@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The examples of {@code docs/design.md}. */
+/** The examples of {@code docs/course/paxos.md}. */
 class PaxosTest {
   private static final int COMMANDS = 1_000;
 

@@ -69,6 +69,7 @@ class DocumentationTest {
   private static List<Path> pages() throws IOException {
     Path module = MarkdownSnippets.moduleDirectory();
     List<Path> pages = new ArrayList<>(List.of(module.resolve("README.md")));
+    pages.add(module.resolve("../../docs/course/cdn.md"));
     try (Stream<Path> docs = Files.list(module.resolve("docs"))) {
       docs.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
     }
