@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs of the README print what their comments say. */
+/** The programs of the README and the guide print what their comments say. */
 class ProgramsTest {
   @TempDir Path directory;
 
@@ -24,6 +24,12 @@ class ProgramsTest {
       System.setOut(original);
     }
     return output.toString(UTF_8).lines().toList();
+  }
+
+  @Test
+  void transfer() {
+    assertThat(output(() -> new Transfer().main(new String[] {directory.toString()})))
+        .containsExactly("70");
   }
 
   @Test
