@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 /** A service that returns many small records, and its client, on one loopback connection. */
 interface RowProtocol {
-  /** What each call returns. The servers convert these records for every call. */
+  /** The result of each call. The servers convert these records every time. */
   List<Row> ROWS =
       IntStream.rangeClosed(1, RowsBenchmark.ROWS)
           .mapToObj(i -> new Row(i, "Customer " + i, "customer" + i + "@example.org", true))

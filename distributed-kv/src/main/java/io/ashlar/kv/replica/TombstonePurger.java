@@ -104,7 +104,7 @@ final class TombstonePurger {
     return local.settings.time().get().confirmedMillis();
   }
 
-  /** Takes a shard's next step towards a purge, and schedules its sweep. */
+  /** Advances a shard's purge by one step, and schedules its sweep. */
   void review(HeldShard held, long nowNanos) {
     if (isSettled) {
       advance(held, nowNanos);

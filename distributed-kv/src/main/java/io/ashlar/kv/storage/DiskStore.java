@@ -272,7 +272,7 @@ public final class DiskStore implements ShardStore {
     return uncommitted.size();
   }
 
-  /** Takes all steps of a commit in this thread. */
+  /** Runs all steps of a commit in this thread. */
   public void commit() {
     write();
     if (beginForce()) {

@@ -2,7 +2,7 @@ package io.ashlar.raft.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a release of the application knows about its commands. Thread-safe. */
+/** The type of the commands in one release of the application. Thread-safe. */
 public interface CommandSchema {
   /** The schema of a state machine whose commands are plain bytes. */
   CommandSchema NONE =

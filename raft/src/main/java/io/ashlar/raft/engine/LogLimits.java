@@ -39,7 +39,8 @@ final class LogLimits {
   private static final double RETAINED_FRACTION = 0.5;
   private static final double BACKLOG_FRACTION = 0.5;
 
-  // Data in transit is always on the heap. Its limits are the heap share divided by these numbers.
+  // Entries and snapshot pieces that are being sent or written are always on the heap. Each of
+  // their limits is this group's share of the heap, divided by one of these numbers.
   private static final int IN_FLIGHT_DIVISOR = 2;
   private static final int UNWRITTEN_DIVISOR = 4;
   private static final int PIECE_DIVISOR = 8;

@@ -70,7 +70,7 @@ record DeadlineGuard(Duration limit, LongSupplier ticker) implements Guard {
     }.follow(stage);
   }
 
-  /** Returns what the exception of a call means outside of this deadline. */
+  /** Returns the exception that the caller gets: a timeout if this deadline ended the call. */
   private Throwable translate(
       Throwable failure, CallContext callers, Deadline deadline, QueueTime queueTime) {
     if (!hasPassedFirst(deadline, callers.earliest())) {

@@ -36,7 +36,10 @@ public final class RunClock {
     return run != null;
   }
 
-  /** Begins a scenario. The listener learns for each checked history whether it has a response. */
+  /**
+   * Begins a scenario. After each check of a history, the listener is told whether any of its
+   * operations had a response.
+   */
   public static void begin(LongSupplier clock, Consumer<Boolean> historyListener) {
     CURRENT.set(new Run(clock, historyListener));
   }

@@ -110,7 +110,8 @@ record TimelineLayout(
     }
 
     /**
-     * Moves the start back to include shown operations that returned at or before {@code wanted}.
+     * Returns a start of the timeline, no later than {@code wanted}, that leaves no shown operation
+     * entirely before it.
      */
     private long startSuchThatAllAreSeen(long wanted) {
       long earliest = wanted;
