@@ -218,6 +218,18 @@ public interface Bucket<K, V> {
   }
 
   /**
+   * Deletes several keys, with the back-pressure of {@link #putAll}. This is not atomic: after an
+   * exception, any of the keys may have been deleted.
+   *
+   * @param keys any number of keys, which need not exist
+   * @throws IllegalArgumentException if a key cannot be stored
+   * @throws KvException as {@link #delete} does
+   */
+  default void deleteAll(Iterable<? extends K> keys) {
+    keys.forEach(this::delete);
+  }
+
+  /**
    * Deletes all entries, by scanning the bucket and deleting each key that it finds. <b>This is not
    * atomic</b>: readers can see some of the entries, a concurrent write may survive, and after an
    * exception some entries remain. Unlike {@link #drop}, it leaves the bucket usable.

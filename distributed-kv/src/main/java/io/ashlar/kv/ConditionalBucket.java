@@ -149,6 +149,22 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected);
 
   /**
+   * Returns the value of a key, and atomically gives it a new time to live, as a session needs on
+   * each request. A key that was deleted or has expired stays absent. The stored bytes do not
+   * change, so this is also safe for a value that another release has written.
+   *
+   * <p>It costs a read and a conditional write. Concurrent renewals do not conflict, and the last
+   * one sets the expiry. After an {@link UnknownOutcomeException}, the call can simply be repeated.
+   *
+   * @param key the key
+   * @param timeToLive from now on; at least a millisecond. It may also shorten the value's life
+   * @return the value, or null if there is none
+   * @throws IllegalArgumentException if the key cannot be stored, or the time to live is too short
+   * @throws KvException as {@link #compareAndSet(Object, Object, Object)} does
+   */
+  @Nullable V getAndRenew(K key, Duration timeToLive);
+
+  /**
    * Replaces the value of a key atomically with the result of a function. If the current value has
    * an expiry, the new one keeps it. Otherwise the bucket's time to live applies.
    *

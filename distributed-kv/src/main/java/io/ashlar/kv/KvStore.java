@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import io.ashlar.kv.bucket.Backup;
 import io.ashlar.kv.bucket.BucketAccess;
+import io.ashlar.kv.bucket.Eraser;
 import io.ashlar.kv.bucket.PaxosBucket;
 import io.ashlar.kv.bucket.QuorumBucket;
 import io.ashlar.kv.bucket.QuorumSiblingBucket;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -400,6 +402,18 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
+   * Deletes all entries of a bucket as {@link Bucket#clear} does, without the need to know its kind
+   * or its types. Unlike {@link #dropBucket}, it leaves the bucket usable in all processes.
+   *
+   * @param name the name of the bucket
+   * @return false if there is no such bucket
+   * @throws KvException if the metadata group is unavailable, or as {@link Bucket#clear} does
+   */
+  public final boolean clearBucket(String name) {
+    return Eraser.clear(runtime, name);
+  }
+
+  /**
    * Lets a bucket accept values that state no expiry again, for example after a rollback to a
    * release that opens it without a time to live. Stored values keep their expiry, and so do the
    * writes of buckets that are open. The rule returns when a process opens the bucket with a time
@@ -445,7 +459,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
 
   /**
    * Creates the buckets of a backup and writes their values, except those that have expired. The
-   * cluster may have another size. If this fails halfway, drop the buckets and start again.
+   * cluster may have another size. If this fails halfway, {@linkplain #clearBucket clear} the
+   * buckets and start again.
    *
    * <p>Each bucket keeps its storage and its replication factor. To change them, create the empty
    * bucket with the new options first.
@@ -458,8 +473,20 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @throws UncheckedIOException if the file cannot be read
    */
   public final long restore(Path file) {
+    return restore(file, new String[0]);
+  }
+
+  /**
+   * Restores some buckets of a backup as {@link #restore(Path)} does, and leaves the others alone.
+   *
+   * @param file from {@link #backup}; is verified before anything is written
+   * @param buckets their names, or none for all
+   * @return the number of values
+   * @throws KvException also if the file lacks one of the buckets
+   */
+  public final long restore(Path file, String... buckets) {
     try {
-      return new Backup(runtime).restore(file);
+      return new Backup(runtime).restore(file, Set.copyOf(List.of(buckets)));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the backup " + file, e);
     }

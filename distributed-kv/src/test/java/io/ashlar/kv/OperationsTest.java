@@ -268,7 +268,8 @@ class OperationsTest {
       Stream.of("one", "two").forEach(value -> notes.put("k", value, notes.emptyContext("k")));
 
       assertThat(ada.backup(file)).isEqualTo(303);
-      assertThatThrownBy(() -> ada.restore(file)).hasMessageContaining("drop it first");
+      assertThatThrownBy(() -> ada.restore(file))
+          .hasMessageContaining("Empty it first with clear()");
       assertThatThrownBy(() -> ada.backup(directory.resolve("missing/backup")))
           .isInstanceOf(UncheckedIOException.class);
     }

@@ -46,6 +46,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -82,7 +84,7 @@ public final class Backup {
    * @param keepsOptions whether to request the given bucket's storage mode and replication factor.
    *     If false, the binding accepts whichever options the bucket has in the cluster
    */
-  private static Binding binding(BucketDefinition bucket, StoredType value, boolean keepsOptions) {
+  static Binding binding(BucketDefinition bucket, StoredType value, boolean keepsOptions) {
     return new Binding(
         new Request.Define(
             bucket.name(),
@@ -204,11 +206,18 @@ public final class Backup {
     return (int) checksum.getValue();
   }
 
-  /** Verifies a file, writes its values, and returns their number. */
-  public long restore(Path file) throws IOException {
+  /** Verifies a file, writes the values of the named buckets or else of all, and counts them. */
+  public long restore(Path file, Set<String> names) throws IOException {
     Topology topology = runtime.latestTopology();
     Map<String, BucketDefinition> buckets = new LinkedHashMap<>();
-    read(file, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
+    Set<String> available =
+        read(file, names, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
+    for (String name : names) {
+      if (!available.contains(name)) {
+        throw new KvException(
+            "the backup has no bucket " + name + ", only " + available + ". Nothing was restored");
+      }
+    }
     for (BucketDefinition bucket : buckets.values()) {
       if (topology.bucket(bucket.name()) != null
           && new Scanner(
@@ -218,7 +227,7 @@ public final class Backup {
         throw new KvException(
             "the bucket "
                 + bucket.name()
-                + " has values, and a restore would mix them with older ones: drop it first");
+                + " has values, and a restore would mix them with older ones. Nothing was restored. Empty it first with clear(), KvStore.clearBucket or the tool's command clear, or name only the buckets to restore");
       }
     }
     requireDefinable(topology, buckets.values());
@@ -229,6 +238,7 @@ public final class Backup {
         CallWindow window = new CallWindow(runtime, call)) {
       read(
           file,
+          names,
           bucket -> {
             types.clear();
             bucket.values().forEach(type -> types.add(bindingFor(topology, bucket, type)));
@@ -298,8 +308,9 @@ public final class Backup {
         .expiringAfter(TimeToLive.AS_IN_CELL);
   }
 
-  private static void read(
-      Path file, Consumer<BucketDefinition> buckets, Consumer<ByteInput> values)
+  /** Reads the named buckets or else all, and returns the names of all buckets in the file. */
+  private static Set<String> read(
+      Path file, Set<String> names, Consumer<BucketDefinition> buckets, Consumer<ByteInput> values)
       throws IOException {
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
@@ -307,12 +318,25 @@ public final class Backup {
         throw new KvException(
             file + " is not a backup, or has a format that this release cannot read");
       }
+      Set<String> available = new TreeSet<>();
+      boolean isChosen = false;
       for (ByteInput body = readRecord(in, file); ; body = readRecord(in, file)) {
         switch (Fields.readEnum(body, Kind.values())) {
-          case BUCKET -> buckets.accept(BucketDefinition.read(body));
-          case VALUE -> values.accept(body);
+          case BUCKET -> {
+            BucketDefinition bucket = BucketDefinition.read(body);
+            available.add(bucket.name());
+            isChosen = names.isEmpty() || names.contains(bucket.name());
+            if (isChosen) {
+              buckets.accept(bucket);
+            }
+          }
+          case VALUE -> {
+            if (isChosen) {
+              values.accept(body);
+            }
+          }
           case END -> {
-            return;
+            return available;
           }
         }
       }

@@ -7,7 +7,6 @@ import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.Page;
 import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Binding;
-import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.InspectOperation;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
@@ -15,14 +14,12 @@ import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
-import io.ashlar.kv.protocol.ScanOptions;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.StoredType;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
-import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.storage.log.Entries;
@@ -32,7 +29,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -211,34 +207,6 @@ public final class BucketAccess<K, V> {
       entries.add(Map.entry(decodeKey(key), converter.apply(key, stored.getValue())));
     }
     return new Page<>(entries, cells.next());
-  }
-
-  /**
-   * Deletes the live cells page by page, with many deletions in flight. Nothing is decoded, so this
-   * also removes entries that this release cannot read.
-   *
-   * @param deletion creates the deletion of a cell, from its encoded key. Only a cell with siblings
-   *     is certain to have its values
-   */
-  void clear(int quorum, BiFunction<byte[], Cell, Operation<@Nullable Void>> deletion) {
-    try (CompoundCall call = runtime.beginCompound()) {
-      for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-        Scanner.Cells page =
-            scanner.next(call, cursor.get(), quorum, Scanner.BULK_ENTRIES, ScanOptions.KEYS);
-        // A deletion that has seen no sibling replaces an unreadable cell.
-        for (byte[] key : page.unreadable()) {
-          page.cells().add(Map.entry(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));
-        }
-        try (CallWindow window = new CallWindow(runtime, call)) {
-          for (Map.Entry<byte[], Cell> stored : page.cells()) {
-            window.<@Nullable Void>add(
-                () -> deletion.apply(KeyLayout.encoded(stored.getKey()), stored.getValue()),
-                _ -> {});
-          }
-        }
-        cursor = page.next();
-      }
-    }
   }
 
   void drop() {

@@ -98,6 +98,49 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   }
 
   @Override
+  public @Nullable V getAndRenew(K key, Duration duration) {
+    byte[] encoded = access.key(key);
+    long millis = TimeToLive.millisOf(checked(duration));
+    long startNanos = access.runtime.settings.ticker().getAsLong();
+    try (CompoundCall call = access.runtime.beginCompound()) {
+      Cell found = access.runtime.call(call.step(access.read(encoded, MAJORITY))).whole();
+      for (int attempts = 0; !found.isTombstone(); attempts++) {
+        V value = valueOf(found);
+        requireTimeLeft(startNanos, attempts);
+        ConditionalWrite write =
+            writing(encoded, copyOf(found, millis), millis)
+                .keepingType()
+                .expecting(found, attempts, /* keepsExpiry= */ false);
+        access.runtime.call(call.step(write));
+        Cell conflict = write.conflict();
+        if (conflict == null) {
+          return value;
+        }
+        found = conflict;
+      }
+      return null;
+    }
+  }
+
+  /** Returns a cell like {@link #cellOf}, with the bytes and the type of a stored one. */
+  private static Cell copyOf(Cell stored, long timeToLiveMillis) {
+    return Cell.value(stored.copyValue(), timeToLiveMillis > 0 ? 0 : Cell.NEVER)
+        .stamp(/* counter= */ 0, /* writer= */ 0, stored.payload().readByte());
+  }
+
+  /** Ends a call that has kept losing to other writes for a whole timeout. */
+  private void requireTimeLeft(long startNanos, int attempts) {
+    long elapsed = access.runtime.settings.ticker().getAsLong() - startNanos;
+    if (attempts > 1 && elapsed > access.runtime.settings.timeout().toNanos()) {
+      throw new OverloadedException(
+          access.runtime.settings.name(),
+          RETRY_AFTER,
+          "a write to %s had no effect, because other writes of its key came first %d times: retry later"
+              .formatted(access.name(), attempts));
+    }
+  }
+
+  @Override
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     UpdateFunction applied = new UpdateFunction(function);
     Throwable thrown = access.runtime.update(updater.newUpdate(access.key(key), applied));
@@ -242,14 +285,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
       if (!cell.isTombstone()) {
         access.overwrites.requireReplaceable(found);
       }
-      long elapsed = access.runtime.settings.ticker().getAsLong() - startNanos;
-      if (attempts > 1 && elapsed > access.runtime.settings.timeout().toNanos()) {
-        throw new OverloadedException(
-            access.runtime.settings.name(),
-            RETRY_AFTER,
-            "a write to %s had no effect, because other writes of its key came first %d times: retry later"
-                .formatted(access.name(), attempts));
-      }
+      requireTimeLeft(startNanos, attempts);
       expecting(found);
     }
 

@@ -183,18 +183,29 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void delete(K key) {
-    access.runtime.call(writing(access.key(key), Cell.tombstone(), TimeToLive.UNSTATED));
+    access.runtime.call(deleting(access.key(key)));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key) {
-    return access.<@Nullable Void>begin(
-        () -> writing(access.key(key), Cell.tombstone(), TimeToLive.UNSTATED));
+    return access.<@Nullable Void>begin(() -> deleting(access.key(key)));
+  }
+
+  @Override
+  public void deleteAll(Iterable<? extends K> keys) {
+    try (CompoundCall call = access.runtime.beginCompound();
+        CallWindow window = new CallWindow(access.runtime, call)) {
+      keys.forEach(key -> window.<@Nullable Void>add(() -> deleting(access.key(key)), _ -> {}));
+    }
+  }
+
+  private Operation<@Nullable Void> deleting(byte[] key) {
+    return writing(key, Cell.tombstone(), TimeToLive.UNSTATED);
   }
 
   @Override
   public void clear() {
-    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), TimeToLive.UNSTATED));
+    new Eraser(access.runtime, access.binding).clear(readQuorum, writeQuorum);
   }
 
   @Override

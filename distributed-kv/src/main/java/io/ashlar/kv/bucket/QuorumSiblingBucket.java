@@ -149,19 +149,7 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
 
   @Override
   public void clear() {
-    access.clear(
-        readQuorum,
-        (key, cell) -> {
-          KeyContext seen =
-              KeyContext.of(access.name(), key, access.scanner.bound(), SiblingSet.of(cell));
-          return new SiblingWrite(
-              access.runtime.coordinator(),
-              access.binding,
-              key,
-              seen,
-              /* value= */ null,
-              writeQuorum);
-        });
+    new Eraser(access.runtime, access.binding).clear(readQuorum, writeQuorum);
   }
 
   @Override

@@ -21,6 +21,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private @Nullable Cell expected;
   private int retries;
   private boolean keepsExpiry;
+  private boolean keepsType;
   private @Nullable Cell conflict;
 
   // The following fields are used only by a shared write.
@@ -59,6 +60,12 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
     expected = value;
     this.retries = retries;
     this.keepsExpiry = keepsExpiry;
+    return this;
+  }
+
+  /** Marks the cell as a copy of stored bytes, which already has the version of their type. */
+  public ConditionalWrite keepingType() {
+    keepsType = true;
     return this;
   }
 
@@ -125,7 +132,9 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void send(Neighbor proposer) {
-    cell.stamp(/* counter= */ 0, /* writer= */ 0, bound.typeVersion());
+    if (!keepsType) {
+      cell.stamp(/* counter= */ 0, /* writer= */ 0, bound.typeVersion());
+    }
     if (timeToLiveMillis > 0) {
       cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
     }

@@ -125,10 +125,12 @@ class KvExampleTest {
     AtomicReference<Duration> skipped = new AtomicReference<>(Duration.ZERO);
     InstantSource clock = () -> Instant.now().plus(skipped.get());
     try (KvNode node = builder("ada", members).clock(clock).build()) {
-      node.bucket("sessions", String.class, Session.class).put("91c0", new Session("mal"));
+      node.conditionalBucket("sessions", String.class, Session.class)
+          .put("91c0", new Session("mal"));
       // snippet: client
       KvClient client = KvClient.connect(Cluster.ofClient(members));
-      Bucket<String, Session> sessions = client.bucket("sessions", String.class, Session.class);
+      ConditionalBucket<String, Session> sessions =
+          client.conditionalBucket("sessions", String.class, Session.class);
       sessions.put("7f3a", new Session("eve"), Duration.ofMinutes(30));
       sessions.entries().forEach(System.out::println);
       // end

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -209,6 +210,15 @@ public final class KvTool {
     }
   }
 
+  @Command(
+      description =
+          "Deletes all values of a bucket of any types. Exits with 1 if it does not exist.")
+  int clear(@Mixin ClientOptions cluster, @Parameters(paramLabel = "BUCKET") String bucket) {
+    try (KvClient client = cluster.connect()) {
+      return client.clearBucket(bucket) ? 0 : 1;
+    }
+  }
+
   @Command(description = "Deletes a bucket with all its data. Exits with 1 if it does not exist.")
   int drop(@Mixin ClientOptions cluster, @Parameters(paramLabel = "BUCKET") String bucket) {
     try (KvClient client = cluster.connect()) {
@@ -318,9 +328,18 @@ public final class KvTool {
   }
 
   @Command(description = "Creates the buckets of a backup.")
-  void restore(@Mixin ClientOptions cluster, @Parameters(paramLabel = "FILE") Path file) {
+  void restore(
+      @Mixin ClientOptions cluster,
+      @Option(
+              names = "--bucket",
+              paramLabel = "BUCKET",
+              description = "Restores only this bucket. Can be repeated.")
+          String @Nullable [] buckets,
+      @Parameters(paramLabel = "FILE") Path file) {
     try (KvClient client = cluster.connect()) {
-      out.println(client.restore(file) + " values restored");
+      out.println(
+          (buckets == null ? client.restore(file) : client.restore(file, buckets))
+              + " values restored");
     }
   }
 }

@@ -160,6 +160,13 @@ class KvToolTest {
     assertThat(client("recover")).isOne();
     assertThat(output).contains("nothing to recover");
     assertThat(client("restore", backup)).as(output).isZero();
+    assertThat(client("restore", backup)).isOne();
+    assertThat(output).contains("command clear");
+    assertThat(client("clear", "unknown")).isOne();
+    assertThat(client("clear", "default")).as(output).isZero();
+    assertThat(client("restore", "--bucket", "unknown", backup)).isOne();
+    assertThat(output).contains("no bucket unknown, only [default");
+    assertThat(client("restore", "--bucket", "default", backup)).as(output).isZero();
 
     assertThat(client("join", "--plan", b)).isZero();
     assertThat(output).contains("b gains 4");
