@@ -19,8 +19,7 @@ public final class Charts {
     List<Svg> charts = new ArrayList<>();
     plan.heading()
         .charts()
-        .forEach((title, names) ->
-            charts.add(bars(plan, title, names.stream().map(plan::value).toList())));
+        .forEach((title, names) -> charts.add(bars(plan, title, plan.rows(names))));
     Costs costs = Costs.of(plan);
     List<Value> monthly =
         costs.items().stream()
@@ -51,10 +50,10 @@ public final class Charts {
   private static Svg bars(Plan plan, String title, List<Value> values) {
     List<BarChart.Bar> bars = new ArrayList<>();
     for (Value value : values) {
-      SampleSummary spread = plan.simulation().spread(value.entry().name());
+      SampleSummary spread = plan.simulation().spread(value);
       bars.add(
           new BarChart.Bar(
-              words(value.entry().name()),
+              words(plan.titleOf(value)),
               value.quantity().value(),
               spread.low(),
               spread.high(),

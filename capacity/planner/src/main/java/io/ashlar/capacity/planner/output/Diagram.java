@@ -173,7 +173,7 @@ public final class Diagram {
 
   /** {@return the value of an entry and, below it, its interval} */
   private Stream<String> lines(String entry) {
-    Value value = plan.value(entry);
+    Value value = plan.inFirstMonth(entry);
     String text = value.shown().text();
     // The unit of a percentage, a time or a plain number does not say what it is, so add the name.
     Dimension dimension = value.quantity().dimension();
@@ -193,7 +193,7 @@ public final class Diagram {
     }
     List<String> labels = List.of();
     if (!label.isEmpty()) {
-      Value value = plan.value(label);
+      Value value = plan.inFirstMonth(label);
       String interval = RangeFormatter.interval(plan, value);
       labels =
           interval.isEmpty()

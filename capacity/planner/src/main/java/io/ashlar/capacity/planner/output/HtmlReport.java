@@ -89,13 +89,12 @@ public final class HtmlReport {
     paragraph(features.isEmpty() ? "" : "Features: " + String.join(", ", features));
     paragraph(RangeFormatter.legend(plan));
     add("<div class=\"tiles\">");
-    for (String name : plan.heading().summary()) {
-      Value value = plan.value(name);
+    for (Value value : plan.rows(plan.heading().summary())) {
       add(
           "<div class=\"tile\"><b>%s</b><small>%s</small><span>%s</span></div>",
           escape(value.shown().text()),
           RangeFormatter.interval(plan, value),
-          escape(Charts.words(name)));
+          escape(Charts.words(plan.titleOf(value))));
     }
     add("</div>");
   }
@@ -153,7 +152,7 @@ public final class HtmlReport {
         isInput ? "note" : "formula",
         isInput ? "source" : "note");
     String group = "";
-    for (Value value : plan.values().values()) {
+    for (Value value : plan.rows(plan.values().keySet())) {
       if (value.entry().isInput() != isInput) {
         continue;
       }
@@ -163,14 +162,19 @@ public final class HtmlReport {
             "<tr class=\"group\"><td colspan=\"%s\">%s</td></tr>",
             plan.isUncertain() ? "6" : "4", escape(group));
       }
-      String note = escape(value.entry().note());
+      String note =
+          escape(plan.isFinalAmount(value) ? RangeFormatter.FINAL_AMOUNT : value.entry().note());
       add(
           "<tr><td>%s</td><td class=\"n\">%s</td>%s<td>%s</td><td>%s</td></tr>",
-          escape(Charts.words(value.entry().name())),
+          escape(Charts.words(plan.titleOf(value))),
           escape(value.shown().text()),
           ranges.formatted(
               "td", RangeFormatter.median(plan, value), RangeFormatter.interval(plan, value)),
-          isInput ? note : "<code>" + escape(value.entry().formulaText()) + "</code>",
+          isInput
+              ? note
+              : plan.isFinalAmount(value)
+                  ? ""
+                  : "<code>" + escape(value.entry().formulaText()) + "</code>",
           isInput ? escape(value.entry().source()) : note);
     }
     add("</table></div>");

@@ -7,6 +7,9 @@ import io.ashlar.capacity.planner.plan.Value;
 
 /** Formats the uncertainty ranges of a plan, so that all outputs show them in the same way. */
 final class RangeFormatter {
+  /** The note on the second row of a one-time cost that grows. */
+  static final String FINAL_AMOUNT = "the final amount, as in the total";
+
   private RangeFormatter() {}
 
   /** {@return the 90% interval in the unit of the value, or "" if the value is certain} */
@@ -42,6 +45,6 @@ final class RangeFormatter {
   }
 
   static SampleSummary spread(Plan plan, Value value) {
-    return plan.simulation().spread(value.entry().name());
+    return plan.simulation().spread(value);
   }
 }

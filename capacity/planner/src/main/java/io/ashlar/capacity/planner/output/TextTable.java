@@ -24,21 +24,22 @@ public final class TextTable {
     this.rangeUnitWidth =
         longest(values, value -> showsPercentiles(value) ? unit(value).length() : 0);
     this.nameWidth =
-        Math.min(MAX_NAME_WIDTH, longest(values, value -> value.entry().name().length()));
+        Math.min(MAX_NAME_WIDTH, longest(values, value -> plan.titleOf(value).length()));
     this.numberWidth = longest(values, value -> value.shown().figure().length());
     this.unitWidth = longest(values, value -> unit(value).length());
   }
 
   /** {@return all inputs and results, by group} */
   public static String all(Plan plan) {
-    TextTable table = new TextTable(plan, plan.values().values());
+    List<Value> rows = plan.rows(plan.values().keySet());
+    TextTable table = new TextTable(plan, rows);
     table.heading(plan);
     String group = "";
-    for (Value value : plan.values().values()) {
+    for (Value value : rows) {
       if (!value.entry().group().equals(group)) {
         group = value.entry().group();
         boolean hasRanges =
-            plan.values().values().stream()
+            rows.stream()
                 .anyMatch(other ->
                     other.entry().group().equals(value.entry().group())
                         && table.showsPercentiles(other));
@@ -61,7 +62,7 @@ public final class TextTable {
 
   /** {@return the entries of the model's summary, a line for each} */
   public static String summary(Plan plan) {
-    List<Value> values = plan.heading().summary().stream().map(plan::value).toList();
+    List<Value> values = plan.rows(plan.heading().summary());
     TextTable table = new TextTable(plan, values);
     if (values.stream().anyMatch(table::showsPercentiles)) {
       table.text.append(table.withColumnTitles("", "")).append('\n');
@@ -110,7 +111,7 @@ public final class TextTable {
   }
 
   private void row(String indent, Value value) {
-    String title = value.entry().name();
+    String title = plan.titleOf(value);
     String number = value.shown().figure();
     String start =
         indent
@@ -134,7 +135,10 @@ public final class TextTable {
 
   /** {@return the entry's note, truncated to fit; without a note, its formula if that fits} */
   private String remark(Value value, int availableWidth) {
-    String note = value.entry().note().replaceAll("\\s+", " ");
+    String note =
+        plan.isFinalAmount(value)
+            ? RangeFormatter.FINAL_AMOUNT
+            : value.entry().note().replaceAll("\\s+", " ");
     if (value.entry().range() != null) {
       note = RangeFormatter.interval(plan, value) + (note.isEmpty() ? "" : "; " + note);
     }

@@ -66,7 +66,7 @@ public final class TornadoChart {
   }
 
   private String text() {
-    String headline = result.entry().name() + " = " + result.shown().text();
+    String headline = plan.titleOf(result) + " = " + result.shown().text();
     if (sensitivities.isEmpty()) {
       return headline + " depends on no range; write an input as 150 KB to 300 KB\n";
     }

@@ -27,6 +27,7 @@ public final class Simulation {
   private final Plan plan;
   private final int trials;
   private final Map<String, SampleSummary> spreads = new HashMap<>();
+  private final Map<String, SampleSummary> firstMonthSpreads = new HashMap<>();
   private final Map<String, List<SampleSummary>> forecasts = new HashMap<>();
 
   /** For each limit and month, the number of trials that reach the limit first in that month. */
@@ -54,6 +55,14 @@ public final class Simulation {
   public SampleSummary spread(String name) {
     SampleSummary spread = spreads.get(name);
     return spread == null ? SampleSummary.exactly(plan.value(name).quantity().value()) : spread;
+  }
+
+  /** {@return the range of one of the plan's {@linkplain Plan#rows rows}} */
+  public SampleSummary spread(Value row) {
+    String name = row.entry().name();
+    return row.equals(plan.value(name))
+        ? spread(name)
+        : firstMonthSpreads.getOrDefault(name, SampleSummary.exactly(row.quantity().value()));
   }
 
   /** {@return the range in each month, for an entry that was passed to {@link #of}} */
@@ -88,10 +97,16 @@ public final class Simulation {
 
     List<Recorder> recorders = new ArrayList<>();
     Map<String, double[]> samples = new HashMap<>();
+    Map<String, double[]> firstMonthSamples = new HashMap<>();
     for (String name : uncertain) {
       double[] sample = new double[trials];
       samples.put(name, sample);
       recorders.add(monthRecorder(evaluator.column(name), plan.reportedMonth(name), sample));
+      if (plan.isFinalAmount(plan.value(name))) {
+        double[] first = new double[trials];
+        firstMonthSamples.put(name, first);
+        recorders.add(monthRecorder(evaluator.column(name), 0, first));
+      }
     }
     Map<String, double[][]> monthlySamples = new HashMap<>();
     for (String name : forecastNames) {
@@ -106,6 +121,8 @@ public final class Simulation {
     runBlocks(evaluator, recorders);
 
     samples.forEach((name, sample) -> spreads.put(name, summarize(name, sample)));
+    firstMonthSamples.forEach(
+        (name, sample) -> firstMonthSpreads.put(name, summarize(name, sample)));
     monthlySamples.forEach(
         (name, months) -> forecasts.put(name, Stream.of(months).map(SampleSummary::of).toList()));
   }

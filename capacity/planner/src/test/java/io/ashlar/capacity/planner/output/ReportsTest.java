@@ -23,7 +23,7 @@ class ReportsTest {
   private static final CapacityModel MODEL = CapacityModel.named("microblog");
 
   @Test
-  void oneTimeCostThatGrowsHasOneAmountAndAnOverriddenInputLosesItsSource() {
+  void oneTimeCostThatGrowsHasARowForEachAmountAndAnOverriddenInputLosesItsSource() {
     CapacityModel model =
         CapacityModel.parse(
             "m.yaml",
@@ -31,12 +31,27 @@ class ReportsTest {
             ownership: 2 months
             inputs:
               servers: {value: 10, growth: 100 %/month, source: the inventory}
-            results: {spare: servers / 10}
+            results: {spare: servers / 10, left: 500 USD - hardware}
             costs: {hardware: servers * 37 USD, power: 1 USD/month}
             month: 730 h
             """);
 
-    assertThat(model.toText()).contains("740", "742").doesNotContain("370");
+    assertThat(model.toText())
+        .containsPattern("left +130.00 USD")
+        .containsPattern("hardware +370.00 USD")
+        .containsPattern("hardware in month 2 +740.00 USD")
+        .contains("742");
+    assertThat(model.toHtml())
+        .containsSubsequence(
+            "<td>hardware</td>", "370.00 USD", "<td>hardware in month 2</td>", "740.00 USD");
+    assertThat(model.explain("left")).contains("= 500 USD - 370.00 USD").doesNotContain("740");
+    assertThat(model.explain("hardware"))
+        .containsSubsequence(
+            "hardware = 370.00 USD", "= 10 * 37 USD", "hardware in month 2 = 740.00 USD");
+    assertThat(model.value("hardware").text()).isEqualTo("740.00 USD");
+    assertThat(model.with("servers", "10 to 10.1").toText())
+        .containsPattern("hardware +37[\\d.]+ USD +37")
+        .containsPattern("month 2 +74[\\d.]+ USD +74");
     assertThat(model.with("servers", "5").toJson())
         .contains("set for this run")
         .doesNotContain("the inventory");
