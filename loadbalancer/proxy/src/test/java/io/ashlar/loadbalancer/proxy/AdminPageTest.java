@@ -94,11 +94,67 @@ class AdminPageTest {
     }
   }
 
+  @Test
+  void restartIsReportedAsTheEndOfADrain(@TempDir Path profile) throws IOException {
+    try (Chromium browser = new Chromium(profile);
+        Origin a = Origin.of(OK);
+        Origin b = Origin.of(OK)) {
+      try (ReverseProxy _ = start(a, b)) {
+        browser.open(page, "healthy");
+        browser.click(button(a));
+        browser.awaitText("Done: drain");
+      }
+
+      try (ReverseProxy _ = start(a, b)) {
+        browser.awaitText("ended all drains");
+        assertThat(browser.evaluate(TEXT)).doesNotContain("Done");
+        browser.inspect("restarted");
+      }
+    }
+  }
+
+  @Test
+  void drainAsksBeforeTheLastServerWhileItsHealthChecksFail(@TempDir Path profile)
+      throws IOException {
+    try (Chromium browser = new Chromium(profile);
+        Origin sick = Origin.of(Origin.response(500, "sick"));
+        ReverseProxy _ =
+            start("{check: /health, endpoints: ['127.0.0.1:%s']}".formatted(sick.port()))) {
+      browser.open(page, "panic mode");
+      browser.evaluate("window.questions = []; window.confirm = text => !questions.push(text)");
+
+      browser.click(button(sick));
+
+      assertThat(browser.evaluate("questions.join()"))
+          .endsWith("is the last server in rotation. Drain it?");
+    }
+  }
+
+  @Test
+  void ringGivesAnIdleBackupNoKeys() throws IOException {
+    try (Origin main = Origin.of(OK);
+        Origin backup = Origin.of(OK);
+        ReverseProxy proxy =
+            start(
+                "{policy: ring, key: path, endpoints: ['127.0.0.1:%s', '127.0.0.1:%s backup']}"
+                    .formatted(main.port(), backup.port()))) {
+      assertThat(Proxies.admin(proxy, "/ring?cluster=shop"))
+          .contains(":" + main.port())
+          .doesNotContain(":" + backup.port());
+    }
+  }
+
   private static String button(Origin server) {
     return "[data-server=\"127.0.0.1:" + server.port() + "\"]";
   }
 
   private ReverseProxy start(Origin a, Origin b) throws IOException {
+    return start(
+        "{policy: ring, key: path, endpoints: ['127.0.0.1:%s', '127.0.0.1:%s']}"
+            .formatted(a.port(), b.port()));
+  }
+
+  private ReverseProxy start(String cluster) throws IOException {
     String yaml =
         """
         listen: 127.0.0.1:0
@@ -106,9 +162,9 @@ class AdminPageTest {
         threads: 1
         warmUp: 0s
         drainTimeout: 0s
-        clusters: {shop: {policy: ring, key: path, endpoints: ['127.0.0.1:%s', '127.0.0.1:%s']}}
+        clusters: {shop: %s}
         routes: [{cluster: shop}]
         """;
-    return ReverseProxy.start(ProxyConfig.parse("lb", yaml.formatted(port, a.port(), b.port())));
+    return ReverseProxy.start(ProxyConfig.parse("lb", yaml.formatted(port, cluster)));
   }
 }

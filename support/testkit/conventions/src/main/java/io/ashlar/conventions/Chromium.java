@@ -164,7 +164,7 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
               + name
               + " is not checked: run npm install axe-core, and set NODE_PATH to its node_modules");
     }
-    inspect(name, 360, "light");
+    inspect(name, 320, "light");
     inspect(name, 1_280, "dark");
     inspect(name, 1_280, "light");
   }

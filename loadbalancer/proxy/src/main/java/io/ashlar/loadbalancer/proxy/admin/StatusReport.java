@@ -68,7 +68,11 @@ record StatusReport(ProxyContext context) {
             cluster.unresolved().stream().map(endpoint -> Json.quoted(endpoint.id())).toList())
         .value(
             "endpoints",
-            snapshot.members().stream().map(member -> endpoint(cluster, member)).toList());
+            IntStream.range(0, snapshot.members().size())
+                .mapToObj(index ->
+                    endpoint(cluster, snapshot.member(index))
+                        .value("inRotation", snapshot.isAvailable(index)))
+                .toList());
   }
 
   private static Json endpoint(Cluster cluster, Member member) {
