@@ -118,6 +118,64 @@ class FormsInABrowserTest {
     }
   }
 
+  @Test
+  void lastPostStaysWhenANewOneArrives(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    User author = site.signUp("author");
+    Stream.of("one", "two", "three", "four").forEach(author::post);
+    try (Chromium browser = new Chromium(profile)) {
+      browser.resize(1_280, 800);
+      openFeedOf(author, browser, site);
+
+      author.post("five");
+
+      browser.awaitText("five");
+      assertThat(browser.evaluate("posts.innerText")).contains("four", "three");
+    }
+  }
+
+  @Test
+  void eachTabReturnsToItsPageAndCanLogOut(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    User reader = site.signUp("wwwwwwwwwwwwwwww");
+    User author = site.signUp("mmmmmmmmmmmmmmmm");
+    reader.follow(author);
+    String post = author.post("worth a comment");
+    String logIn =
+        "with (%s.document.querySelector('main form')) { elements.name.value = '"
+            + reader.name()
+            + "'; elements.password.value = 'a password'; requestSubmit() }";
+    try (Chromium browser = new Chromium(profile)) {
+      browser.open(site.url.resolve("/users/" + author.name() + "/followers"), reader.name());
+      browser.inspect("followers");
+      browser.open(site.url.resolve("/users/" + author.name()), reader.name());
+      browser.inspect("long-name");
+      browser.open(site.url.resolve(post), "Log in to like this post");
+      browser.inspect("guest");
+      browser.click("main a[href^=\"/login\"]");
+      browser.awaitText("Password");
+      browser.evaluate("void (window.first = open('/login?next=/search'))");
+      browser.await(
+          "first.location.pathname == '/login' && first.document.readyState == 'complete'");
+
+      browser.evaluate(logIn.formatted("first"));
+      browser.await(
+          "first.location.pathname == '/search' && first.document.readyState == 'complete'");
+      browser.evaluate(logIn.formatted("window"));
+      browser.await("location.pathname == '" + post + "' && document.readyState == 'complete'");
+      browser.awaitText("Log out");
+
+      browser.evaluate("sessionStorage.token = document.querySelector('[name=csrf]').value");
+      browser.open(site.url.resolve("/login"), "Password");
+      browser.evaluate(logIn.formatted("window"));
+      browser.awaitText("Popular");
+      // The form is now as in a tab that was opened before the latest login.
+      browser.evaluate("document.querySelector('[name=csrf]').value = sessionStorage.token");
+      browser.click("[action=\"/logout\"] button");
+      browser.awaitText("Sign up");
+    }
+  }
+
   /** Shows the two newest of an author's four posts to a new follower. */
   private static void openFeedOf(User author, Chromium browser, RunningSite site)
       throws SQLException {

@@ -10,12 +10,17 @@ import io.ashlar.examples.microblog.node.Gateway;
 import io.ashlar.examples.microblog.node.Instance;
 import io.ashlar.examples.microblog.web.Services;
 import io.ashlar.kv.KvClient;
+import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Sender;
 import io.ashlar.messaging.memory.MemoryBus;
 import io.ashlar.network.Cluster;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -69,7 +74,11 @@ public final class RunningSite implements AutoCloseable {
     public void follow(User other) {
       send("/users/" + other.name + "/follow");
       eventually(() ->
-          assertThat(get("/users/" + other.name).get("followers").findValuesAsString("name"))
+          assertThat(
+                  other
+                      .get("/users/" + other.name + "/followers?size=100")
+                      .get("followers")
+                      .findValuesAsString("name"))
               .contains(name));
     }
 
@@ -112,6 +121,9 @@ public final class RunningSite implements AutoCloseable {
   private final Gateway gateway;
   private final AtomicInteger users = new AtomicInteger();
 
+  /** While this is false, the bus accepts no events, which wait in the outboxes. */
+  public volatile boolean isBrokerUp = true;
+
   RunningSite() throws IOException {
     int port = FreePorts.nextRange(7);
     PostgresServer postgres = PostgresServer.shared();
@@ -123,7 +135,9 @@ public final class RunningSite implements AutoCloseable {
             .with("DIRECTORY", files.directory())
             .with("PULL_THRESHOLD", 3)
             .with("TIMEOUT_SECONDS", 300);
-    instance = new Instance(settings.with("NODE", "n1").with("PORT", port + 4), new MemoryBus());
+    instance =
+        new Instance(
+            settings.with("NODE", "n1").with("PORT", port + 4), withSwitch(new MemoryBus()));
     gateway = new Gateway(settings.with("NODE", "gateway").with("PORT", port));
     url = URI.create("http://127.0.0.1:" + port);
     direct = URI.create("http://127.0.0.1:" + (port + 4));
@@ -135,6 +149,25 @@ public final class RunningSite implements AutoCloseable {
             .build();
     rpc = RpcClient.builder().address("127.0.0.1", port + 5).timeout(PATIENCE).build();
     Client.insist(() -> client.get("", "/search"));
+  }
+
+  private Bus withSwitch(Bus bus) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (method.getName().equals("openSession")) {
+            Sender.Session session = (Sender.Session) method.invoke(bus, arguments);
+            return (Sender.Session)
+                envelopes -> {
+                  if (!isBrokerUp) {
+                    throw new UncheckedIOException(new IOException("the broker is stopped"));
+                  }
+                  session.send(envelopes);
+                };
+          }
+          return method.invoke(bus, arguments);
+        };
+    return (Bus)
+        Proxy.newProxyInstance(Bus.class.getClassLoader(), new Class<?>[] {Bus.class}, handler);
   }
 
   /** Creates a user, whose name begins with the given one. It bypasses the limit for sign-ups. */

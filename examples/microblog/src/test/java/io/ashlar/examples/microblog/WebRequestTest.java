@@ -137,7 +137,8 @@ class WebRequestTest {
         "3 to 20 letters", () -> ada.send("/accounts", "name", "bot-1", "password", "a password"));
     mistakes.put("at least 8", () -> ada.send("/accounts", "name", "carol", "password", "short"));
     mistakes.put(
-        "71 bytes", () -> ada.send("/accounts", "name", "carol", "password", "ü".repeat(40)));
+        "This password is too long",
+        () -> ada.send("/accounts", "name", "carol", "password", "ü".repeat(40)));
 
     mistakes.forEach((reason, request) ->
         assertThatThrownBy(request::run).as(reason).hasMessageContaining(reason));

@@ -3,6 +3,7 @@ package io.ashlar.examples.rides;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.examples.launcher.Waits;
+import io.ashlar.rpc.RpcException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +33,17 @@ final class BreakIt {
     int visitors = settings.number("VISITORS", 600, 10_000);
     Duration pause = settings.seconds("SUSPEND_SECONDS", 10);
     String victim = City.NAMES.get(0);
+    Dispatch node = city.nodes.getFirst();
+    // After a node has failed, the riders' client avoids it for a while, even if it has restarted.
+    progress.accept("waiting until riders call " + victim);
+    Waits.until(victim + " makes offers", () -> hasOpenOffers(node));
     long retries = city.riders.counts().retries();
     long fenced = city.nodes.get(0).fenced();
 
     progress.accept("a concert ends: " + visitors + " riders in one cell");
     List<CompletableFuture<Dispatch.Decision>> decisions = city.endConcert(visitors);
     Waits.until("the first rides begin", () -> decided(decisions) >= visitors / 5);
+    Waits.until(victim + " makes offers", () -> hasOpenOffers(node));
     if (launcher.mode() == Launcher.Mode.PROCESSES) {
       progress.accept(victim + " is suspended");
       launcher.suspend(victim);
@@ -61,6 +67,14 @@ final class BreakIt {
         city.riders.counts().retries() - retries,
         city.nodes.get(0).fenced() - fenced,
         city.fleet.doubleBookings());
+  }
+
+  private static boolean hasOpenOffers(Dispatch node) {
+    try {
+      return node.openOffers() > 0;
+    } catch (RpcException notConnectedYet) {
+      return false;
+    }
   }
 
   private static long decided(List<CompletableFuture<Dispatch.Decision>> decisions) {

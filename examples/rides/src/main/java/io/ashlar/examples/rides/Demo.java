@@ -52,7 +52,7 @@ public final class Demo {
     }
     return """
     rides: %d of %d, at up to %.1f times the usual price; %d calls were retried
-    rejected by their fencing token: %d
+    rejected by their fencing token: %d%s
     drivers with two rides: %d\
     """
         .formatted(
@@ -61,6 +61,9 @@ public final class Demo {
             result.maxPriceFactor(),
             result.retries(),
             result.fenced(),
+            result.fenced() > 0
+                ? ""
+                : " (no lease of n1 has expired while a driver accepted its offer)",
             result.doubleBookings());
   }
 }

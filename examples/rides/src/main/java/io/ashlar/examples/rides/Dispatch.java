@@ -46,6 +46,10 @@ interface Dispatch {
   @Idempotent
   CompletableFuture<View> view(Place place);
 
+  /** Returns the number of offers for which this node awaits the response of a driver. */
+  @Idempotent
+  int openOffers();
+
   /** Returns how often this node has acted on a lease that it had lost, and was rejected. */
   @Idempotent
   long fenced();

@@ -171,6 +171,11 @@ final class MatchingNode implements Node, Dispatch {
   }
 
   @Override
+  public int openOffers() {
+    return matchmaker.openOffers();
+  }
+
+  @Override
   public void close() {
     background.shutdownNow();
     server.close();

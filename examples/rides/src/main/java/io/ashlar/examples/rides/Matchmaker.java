@@ -15,6 +15,7 @@ import io.ashlar.rpc.StatusCode;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -51,6 +52,8 @@ final class Matchmaker {
 
   /** The offers that the phone or the ledger has rejected because their lease had expired. */
   private final LongAdder fenced = new LongAdder();
+
+  private final AtomicInteger openOffers = new AtomicInteger();
 
   Matchmaker(
       ReplicatedMap ledger,
@@ -103,11 +106,20 @@ final class Matchmaker {
       if (hold == null || ledger.get(RIDES + ride.driver()) != null) {
         return;
       }
-      Phones.Reply reply = phones.offer(ride.driver(), hold.token());
+      Phones.Reply reply = askDriver(ride.driver(), hold.token());
       if (reply == Phones.Reply.STALE
           || (reply == Phones.Reply.ACCEPTED && !record(ride, name, hold) && !hold.isHeld())) {
         fenced.increment();
       }
+    }
+  }
+
+  private Phones.Reply askDriver(int driver, long token) {
+    openOffers.incrementAndGet();
+    try {
+      return phones.offer(driver, token);
+    } finally {
+      openOffers.decrementAndGet();
     }
   }
 
@@ -123,6 +135,10 @@ final class Matchmaker {
   /** Ends a ride, and returns whether it was open. A duplicate does not end the next ride. */
   boolean finish(Dispatch.Decision ride) {
     return ledger.compareAndSet(RIDES + ride.driver(), FORMAT.encode(ride), null);
+  }
+
+  int openOffers() {
+    return openOffers.get();
   }
 
   long fenced() {

@@ -125,6 +125,18 @@ class RidesExampleTest {
   }
 
   @Test
+  @Tag("long")
+  void nodeThatHasJustRestartedIsSuspendedWithOpenOffers() {
+    Settings settings =
+        small().with("LEASE_SECONDS", 3).with("THINK_SECONDS", 1).with("SUSPEND_SECONDS", 8);
+
+    String printed =
+        Console.script(Demo::start, settings, "concert", "kill n1", "start n1", "break");
+
+    assertThat(printed).containsPattern("rejected by their fencing token: [1-9]");
+  }
+
+  @Test
   @Tag("soak")
   void mapShowsTheCityInABrowser(@TempDir Path profile) throws IOException {
     Settings settings = small().with("MODE", "threads");
@@ -134,7 +146,7 @@ class RidesExampleTest {
       MapPage map = new MapPage(city);
       try (map) {
         city.endConcert(300).forEach(CompletableFuture::join);
-        browser.resize(360, 800); // The labels take their size when the map is drawn.
+        browser.resize(320, 800); // The labels take their size when the map is drawn.
         browser.open(URI.create("http://127.0.0.1:" + city.port), "2,000 drivers");
         browser.inspect("map");
       }

@@ -33,9 +33,9 @@ class BrowserTest {
       look(browser, "product", "in stock");
       browser.click("#buy");
       look(browser, "login", "Create an account");
-      browser.click("[href=\"/register\"]");
+      browser.click("[href^=\"/register\"]");
       look(browser, "register", "Password");
-      browser.type("name", "Bea");
+      browser.type("name", "Bea" + "w".repeat(60));
       browser.type("email", "bea@clicks.example");
       browser.type("password", "click click");
       browser.doubleClick("main button");
@@ -140,6 +140,28 @@ class BrowserTest {
   }
 
   @Test
+  void lateRefundAppearsWithoutAReload(RunningShop shop, @TempDir Path profile) throws IOException {
+    try (Chromium browser = new Chromium(profile)) {
+      openCheckout(browser, shop);
+      browser.click("[value=TRANSFER]");
+      browser.click("main button");
+      browser.awaitText("Pay now");
+      String payment = browser.evaluate("pay.href");
+
+      shop.standIns.setChargesFail(true);
+      try {
+        browser.click("main button");
+        look(browser, "refunding", "checking whether you were charged");
+        shop.visitor().post(payment, Map.of()); // The transfer was on its way already.
+      } finally {
+        shop.standIns.setChargesFail(false);
+      }
+
+      browser.awaitText("Refunded to you");
+    }
+  }
+
+  @Test
   void logoutReachesAnotherTab(RunningShop shop, @TempDir Path profile) throws IOException {
     try (Chromium browser = new Chromium(profile)) {
       openCheckout(browser, shop);
@@ -176,6 +198,9 @@ class BrowserTest {
     assertThat(browser.evaluate("document.body.innerText")).doesNotContain("already placed");
     browser.doubleClick("main button");
     look(browser, "cancelled", "cancelled by the customer");
+    browser.await(
+        "document.readyState == 'complete' && !document.querySelector('meta[name=unfinished-order]')");
+    assertThat(browser.evaluate("document.body.innerText")).doesNotContain("refund", "charged");
   }
 
   private static void look(Chromium browser, String page, String text) throws IOException {

@@ -64,6 +64,25 @@ class FlashSaleTest {
     }
   }
 
+  @Test
+  void buyerWhoHasCancelledCanBuyAgainBeforeTheRefund(RunningShop shop) {
+    open(shop, 1, 600);
+    Visitor buyer = shop.customer();
+    Map<String, String> purchase = Map.of("paymentMethod", "TRANSFER");
+    Reply first = buyer.call("POST", path + "/orders", purchase).expect(201);
+    RunningShop.awaitStatus(buyer, first, "AWAITING_PAYMENT");
+
+    shop.standIns.setChargesFail(true);
+    try {
+      buyer.call("POST", "/api/v1/orders/" + first.text("id") + "/cancellation", "").expect(200);
+
+      assertThat(buyer.call("POST", path + "/orders", purchase).expect(201).text("id"))
+          .isNotEqualTo(first.text("id"));
+    } finally {
+      shop.standIns.setChargesFail(false);
+    }
+  }
+
   /** Lets all buyers try until they get a decision, and causes a fault after a third is sold. */
   private void sell(RunningShop shop, int units, int buyers, Runnable fault) {
     List<String> tokens = shop.tokens.customers(id, buyers);

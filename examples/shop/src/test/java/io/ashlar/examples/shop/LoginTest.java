@@ -212,6 +212,38 @@ class LoginTest {
   }
 
   @Test
+  void eachTabReturnsToThePageThatAskedForItsLogin() {
+    Visitor tabs = browser.stranger();
+    String first = tabs.get("/checkout/2").redirect();
+    tabs.get("/orders").redirect();
+    assertThat(tabs.get(first).body()).contains("name=\"next\" value=\"/checkout/2\"");
+    Map<String, String> form =
+        Map.of("username", email, "password", Visitor.PASSWORD, "next", "/checkout/2");
+
+    assertThat(tabs.submit(first, "/login", form).redirect()).endsWith("/checkout/2");
+  }
+
+  @Test
+  void loginReturnsToNoOtherSite() {
+    Map<String, String> form =
+        Map.of("username", email, "password", Visitor.PASSWORD, "next", "//other.example");
+
+    assertThat(browser.stranger().submit("/login", "/login", form).redirect())
+        .doesNotContain("other.example");
+  }
+
+  @Test
+  void tabThatIsOlderThanTheLoginCanLogOut() {
+    Map<String, String> form = Map.of("_csrf", "of an earlier login");
+    browser.post("/logout", form, "Sec-Fetch-Site", "cross-site").expect(403);
+
+    assertThat(browser.post("/logout", form, "Sec-Fetch-Site", "same-origin").redirect())
+        .endsWith("logout");
+
+    browser.get("/account").expect(302);
+  }
+
+  @Test
   void secondSubmitOfARegistrationSucceedsToo() {
     Map<String, String> form =
         Map.of("email", "again-" + email, "name", "Eve", "password", Visitor.PASSWORD);
@@ -254,7 +286,9 @@ class LoginTest {
   void registrationExplainsWhatIsWrong() {
     assertThat(register(email, Visitor.PASSWORD)).contains("already registered");
     assertThat(register("orders", "short")).contains("The email must", "at least 8");
-    assertThat(register("long@shop.example", "ü".repeat(40))).contains("72 bytes");
+    assertThat(register("long@shop.example", "ü".repeat(40))).contains("This password is too long");
+    assertThat(register("x".repeat(200) + "@shop.example", Visitor.PASSWORD))
+        .contains("at most 200 characters");
   }
 
   /** Both once took quadratic time: normalizing the accents, and converting to lower case. */
@@ -264,7 +298,7 @@ class LoginTest {
     String accents = "a@a" + "\u0301".repeat(5_000) + "\u0316".repeat(5_000);
 
     assertThat(register(accents, Visitor.PASSWORD))
-        .contains("between 0 and 200")
+        .contains("at most 200 characters")
         .doesNotContain("\u0316");
     assertThat(browser.stranger().logIn("Σ".repeat(10_000), "a password").header("Location"))
         .endsWith("error");

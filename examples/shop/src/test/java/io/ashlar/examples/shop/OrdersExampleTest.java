@@ -230,6 +230,34 @@ class OrdersExampleTest {
     eventually(() -> assertThat(browser.get("/orders").body()).contains("cancelled"));
   }
 
+  @Test
+  void formSaysThatTooFewAreInStockAndPlacesNoOrder() {
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+
+    assertThat(checkOut(browser, "1000", "11", "CARD").expect(409).body())
+        .contains("only 10 in stock", "Place order");
+
+    Map<String, String> all = form("1000", "10", "CARD");
+    String order = browser.submit("/checkout/" + product, "/checkout", all).redirect();
+    assertThat(browser.submit("/checkout/" + product, "/checkout", all).redirect())
+        .isEqualTo(order);
+    eventually(() -> assertThat(browser.get("/orders").body()).containsOnlyOnce("Brick"));
+  }
+
+  @Test
+  void orderThatWasNeverChargedPromisesNoRefund() {
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+
+    String order = checkOut(browser, "1000", "1", "DECLINED_CARD").redirect();
+
+    eventually(() ->
+        assertThat(browser.get(order).body())
+            .contains("payment declined")
+            .doesNotContain("refund", "charged", "unfinished-order"));
+  }
+
   private Reply checkOut(Visitor browser, String priceCents, String quantity, String method) {
     return browser.submit("/checkout/" + product, "/checkout", form(priceCents, quantity, method));
   }

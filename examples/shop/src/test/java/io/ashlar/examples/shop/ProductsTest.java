@@ -138,10 +138,10 @@ class ProductsTest {
   }
 
   @Test
-  void searchFindsACategoryAndIgnoresSurroundingSpaces() {
+  void searchFindsACategoryAndIgnoresSpacesAndTheOrderOfWords() {
     admin.call("POST", PRODUCTS, product("Gneiss", "paperweights", 1, 1)).expect(201);
 
-    for (String q : List.of("paperweight", "gneiss%20")) {
+    for (String q : List.of("paperweight", "gneiss%20", "paperweight%20%20gneiss")) {
       assertThat(admin.get(PRODUCTS + "?q=" + q).json().findValuesAsString("name"))
           .containsExactly("Gneiss");
     }

@@ -117,7 +117,8 @@ class SplitShopTest {
         .isInstanceOfSatisfying(
             RpcException.class, e -> assertThat(e.code()).isEqualTo(StatusCode.PERMISSION_DENIED));
     assertThat(offer(anonymous.clientToken("orders", "stock")))
-        .contains(new Catalog.Offer("Granite Phone", 69_900));
+        .map(Catalog.Offer::priceCents)
+        .contains(69_900L);
   }
 
   private static Optional<Catalog.Offer> offer(String token) {

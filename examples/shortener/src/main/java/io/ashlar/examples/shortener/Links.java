@@ -97,7 +97,7 @@ final class Links {
       throw new InvalidTargetException("a user name before the host would disguise the target");
     } else if (!hasValidHost(uri)) {
       throw new InvalidTargetException(
-          "the target needs a host in ASCII or Punycode, and no port above 65535");
+          "the target needs a host such as example.org, and no port above 65535; write a host with ß or ς in its xn-- form");
     } else if (uri.toASCIIString().length() > MAX_TARGET_LENGTH) {
       throw new InvalidTargetException(
           "the target exceeds " + MAX_TARGET_LENGTH + " characters once it is percent-encoded");

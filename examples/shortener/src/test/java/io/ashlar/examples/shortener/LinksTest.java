@@ -152,7 +152,7 @@ class LinksTest {
         "'https://example.org/\r\nSet-Cookie: a' | is no URL",
         "https://example.org\\@evil.example | is no URL",
         "https:///path | needs a host",
-        "https://straße.example | Punycode",
+        "https://straße.example | xn-- form",
         "https://example.org:99999 | no port above",
         "bank.example@evil.example | disguise",
         "https://bank.example@evil.example | disguise",

@@ -99,7 +99,22 @@ class ShortenerExampleTest {
       browser.doubleClick("button");
 
       browser.awaitText(service.url() + "/");
+      browser.awaitText("Clicks so far: 0");
       browser.inspect("shortener");
+
+      String link = browser.evaluate("result.innerText");
+      browser.evaluate("addEventListener('unload', () => {})"); // Back then loads the page anew.
+      browser.evaluate(
+          "fetch(new URL(result.innerText).pathname, {redirect: 'manual'}).then(() => {})");
+      browser.open(URI.create(service.url() + "/nothing"), "no such link");
+      browser.evaluate("history.back()");
+      browser.awaitText(link);
+      browser.awaitText("Clicks so far: 1");
+
+      browser.evaluate(
+          "document.forms[0].elements.target.value = 'example.org/' + 'a'.repeat(20000)");
+      browser.click("button");
+      browser.awaitText("the address is too long");
 
       browser.evaluate("window.fetch = () => new Promise(() => {})"); // A node hangs.
       browser.type("target", "/second");

@@ -1,7 +1,5 @@
 package io.ashlar.examples.microblog.image;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.ashlar.examples.microblog.platform.RequestException;
 import io.ashlar.resilience.Deadline;
 import java.awt.Color;
@@ -90,7 +88,7 @@ final class Pictures {
     } catch (RequestException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw damaged(requireNonNullElse(e.getMessage(), "unexpected end"));
+      throw damaged();
     }
   }
 
@@ -117,16 +115,15 @@ final class Pictures {
     BufferedImage picture = reader.read(0, options);
     for (String warning : warnings) {
       if (DAMAGE.matcher(warning).find()) {
-        throw damaged(warning);
+        throw damaged();
       }
     }
     return picture;
   }
 
-  private static RequestException damaged(String reason) {
+  private static RequestException damaged() {
     return new RequestException(
-        400,
-        "The image is damaged or incomplete (" + reason + "). Export it again as JPEG or PNG.");
+        400, "The image is damaged or incomplete. Export it again as JPEG or PNG.");
   }
 
   private static BufferedImage onWhite(BufferedImage decoded) {

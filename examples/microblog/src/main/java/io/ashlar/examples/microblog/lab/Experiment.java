@@ -68,7 +68,7 @@ enum Experiment {
       "Let the celebrity post",
       "raft, cache",
       "Above the threshold, the post costs one write in raft, and all readers share one query in the cache."
-          + " With \"always push\" it costs a write for each follower, and other posts wait behind it.");
+          + " With \"always push\" it costs a write for each follower, and the posts in its partition of the queue wait behind it.");
 
   /** The faults that concern only the application's own processes. */
   static final List<Experiment> OF_INSTANCES = List.of(KILL, SUSPEND, CUT, WIPE);

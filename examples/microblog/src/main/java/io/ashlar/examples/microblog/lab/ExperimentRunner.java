@@ -6,6 +6,7 @@ import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.examples.microblog.feed.Timeline;
 import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.kv.SiblingBucket;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -213,10 +214,11 @@ final class ExperimentRunner {
 
   private String letCelebrityPost() {
     show("The celebrity posts, and the last fan waits for it.");
-    String fan = population.tokenOf(population.lastFan());
+    List<String> fans = population.fans();
+    String fan = population.tokenOf(fans.getLast());
     String star = population.tokenOf(Population.CELEBRITY);
     String key = UUID.randomUUID().toString();
-    String text = String.format(Locale.ROOT, "Hello to all %,d of you! #fanout", population.fans());
+    String text = String.format(Locale.ROOT, "Hello to all %,d of you! #fanout", fans.size());
     int followers =
         Client.insist(() -> client.get(star, "/users/" + Population.CELEBRITY))
             .path("followerCount")
@@ -227,7 +229,7 @@ final class ExperimentRunner {
         Client.insist(() -> client.post(star, "/posts", "text", text, "key", key)).path("id");
     if (isPushed) {
       // A feed that pulls an earlier post can show this one by chance, long before its push.
-      Waits.until("the push has reached the last fan", () -> isInLastTimeline(id.asLong()));
+      followPush(new PostId(Population.CELEBRITY, id.asLong()), fans);
     }
     Waits.until(
         "the last fan has the post",
@@ -236,18 +238,50 @@ final class ExperimentRunner {
         Locale.ROOT,
         "The celebrity's post was %s, and reached the last of %,d fans after %,.0f ms",
         isPushed ? "pushed" : "pulled",
-        population.fans(),
+        fans.size(),
         1e3 * Waits.secondsSince(start));
   }
 
-  private boolean isInLastTimeline(long post) {
-    return deployment
-        .store
-        .siblingBucket("timelines", String.class, Timeline.class)
-        .get(population.lastFan())
-        .values()
-        .stream()
-        .anyMatch(timeline -> timeline.posts().contains(new PostId(Population.CELEBRITY, post)));
+  private void followPush(PostId post, List<String> fans) {
+    Waits.until(
+        "the push has reached the last fan",
+        () -> {
+          int reached = countReached(post, fans);
+          show(
+              String.format(
+                  Locale.ROOT,
+                  "The push has reached %,d of %,d fans. Events in the queue, including this one: %,d.",
+                  reached,
+                  fans.size(),
+                  countQueued()));
+          Waits.sleep(Duration.ofMillis(200));
+          return reached == fans.size();
+        });
+  }
+
+  /** The push reaches the fans in order, so a binary search finds out how far it is. */
+  private int countReached(PostId post, List<String> fans) {
+    SiblingBucket<String, Timeline> timelines =
+        deployment.store.siblingBucket("timelines", String.class, Timeline.class);
+    int low = 0;
+    for (int high = fans.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (timelines.get(fans.get(middle)).values().stream()
+          .anyMatch(each -> each.posts().contains(post))) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private long countQueued() {
+    String leader = deployment.leader();
+    return deployment.databases().stream()
+        .flatMap(shard -> deployment.ask(leader, instance -> instance.lag(shard)).stream())
+        .mapToLong(lag -> lag.outbox() + Math.max(0, lag.broker()) + lag.retrying())
+        .sum();
   }
 
   private void show(String step) {

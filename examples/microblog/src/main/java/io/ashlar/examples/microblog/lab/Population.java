@@ -63,15 +63,9 @@ final class Population {
         user, absent -> Startup.await("the store", () -> sessions.open(user)));
   }
 
-  /**
-   * Returns the fan that the fan-out reaches last. It visits followers in the order of their names.
-   */
-  String lastFan() {
-    return Collections.max(numbered("fan-", fans));
-  }
-
-  int fans() {
-    return fans;
+  /** Returns the fans in the order in which a fan-out reaches them: that of their names. */
+  List<String> fans() {
+    return numbered("fan-", fans).stream().sorted().toList();
   }
 
   void load(Client client) {
@@ -81,7 +75,7 @@ final class Population {
     addUsers(Stream.of(BOTS, CHECKED, CHECKING, crowd).flatMap(List::stream).toList(), "");
     follow(
         Stream.of(
-                edges(PEOPLE, known),
+                edges(hasSamplePosts() ? List.of() : PEOPLE, known),
                 edges(BOTS, BOTS),
                 edges(BOTS, known),
                 edges(CHECKING, CHECKED),
@@ -99,6 +93,16 @@ final class Population {
               ? client.post(token, "/posts", "text", text, "key", key)
               : client.upload(token, text, key, image));
     }
+  }
+
+  /**
+   * Returns whether an earlier start has loaded the follows, which come before the posts. A visitor
+   * may have changed them since. Even a deleted post keeps its row.
+   */
+  private boolean hasSamplePosts() {
+    String query = "SELECT id FROM posts WHERE author = ? AND request = 'sample-0'";
+    return Startup.await(
+        "the shards", () -> !shards.get().query(query, row -> true, PEOPLE.getFirst()).isEmpty());
   }
 
   /**

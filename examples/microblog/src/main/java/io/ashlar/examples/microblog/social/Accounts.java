@@ -9,8 +9,10 @@ import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.sql.SQLException;
 import java.text.Normalizer;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Names and passwords. A name never changes, so it serves as the shard key. Thread-safe. */
@@ -22,6 +24,7 @@ public final class Accounts {
   private static final Pattern NEW_NAME = Pattern.compile("[a-z0-9_]{3,20}");
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{3,20}");
+  private static final Pattern PART_OF_NAME = Pattern.compile("[a-z0-9_]{1,20}");
   private static final int BCRYPT_COST = 10;
   private static final int BCRYPT_MAX_BYTES = 71;
 
@@ -62,9 +65,14 @@ public final class Accounts {
     if (!NEW_NAME.matcher(name).matches()) {
       throw new RequestException(
           400, "A name has 3 to 20 letters from a to z, digits or underscores.");
-    } else if (password.length() < 8 || isTooLong(password)) {
+    } else if (password.length() < 8) {
+      throw new RequestException(400, "A password has at least 8 characters.");
+    } else if (isTooLong(password)) {
       throw new RequestException(
-          400, "A password has at least 8 characters and at most " + BCRYPT_MAX_BYTES + " bytes.");
+          400,
+          "This password is too long. It can have "
+              + BCRYPT_MAX_BYTES
+              + " characters, and fewer if it has accents, emoji or other alphabets.");
     }
     String hash = hashing.call(() -> hash(password));
     String insert = "INSERT INTO users (name, password) VALUES (?, ?) ON CONFLICT DO NOTHING";
@@ -100,13 +108,18 @@ public final class Accounts {
     return Normalizer.normalize(password, Normalizer.Form.NFC);
   }
 
-  /** {@return up to ten names that begin with a prefix; asks all shards} */
-  public List<String> search(String prefix) throws SQLException {
-    if (!NEW_NAME.matcher(prefix).matches()) {
+  /**
+   * {@return up to ten names that contain a text, first those that begin with it; asks all shards}
+   */
+  public List<String> search(String part) throws SQLException {
+    if (!PART_OF_NAME.matcher(part).matches()) {
       return List.of();
     }
-    return shards.query(
-        "SELECT name FROM users WHERE name >= ? AND name LIKE ? AND name NOT LIKE '%-%' ORDER BY name LIMIT 10",
-        row -> row.getString(1), prefix, prefix.replace("_", "\\_") + "%");
+    String query =
+        "SELECT name FROM users WHERE name LIKE ? AND name NOT LIKE '%-%' ORDER BY name LIMIT 10";
+    String prefix = part.replace("_", "\\_") + "%";
+    Set<String> names = new LinkedHashSet<>(shards.query(query, row -> row.getString(1), prefix));
+    names.addAll(shards.query(query, row -> row.getString(1), "%" + prefix));
+    return names.stream().limit(10).toList();
   }
 }

@@ -15,9 +15,12 @@ import io.ashlar.examples.microblog.platform.Shards;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -113,24 +116,71 @@ public final class Graph implements MeterBinder {
   public int followerCount(String user, Viewer viewer) throws SQLException {
     String others =
         "SELECT followers - (SELECT count(*) FROM followers WHERE followee = name AND follower = ?) FROM users WHERE name = ?";
-    boolean follows = viewer.authors().contains(user) && !viewer.name().equals(user);
-    return count(user, "user", others, viewer.name(), user) + (follows ? 1 : 0);
-  }
-
-  /** {@return the number of a post's likes, which includes a viewer's change in the same way} */
-  public int likeCount(PostId post, Viewer viewer) throws SQLException {
-    String others =
-        "SELECT likes - (SELECT count(*) FROM likers WHERE author = p.author AND post = p.id AND liker = ?) FROM posts p WHERE author = ? AND id = ?";
-    return count(post.author(), "post", others, viewer.name(), post.author(), post.id())
-        + (viewer.liked().contains(post.id()) ? 1 : 0);
-  }
-
-  private int count(String user, String subject, String query, Object... values)
-      throws SQLException {
     List<Integer> found =
         shards.inTransaction(
-            user, transaction -> transaction.sql().list(query, row -> row.getInt(1), values));
-    return found.stream().findFirst().orElseThrow(() -> RequestException.notFound(subject));
+            user,
+            transaction ->
+                transaction.sql().list(others, row -> row.getInt(1), viewer.name(), user));
+    return found.stream().findFirst().orElseThrow(() -> RequestException.notFound("user"))
+        + (viewer.follows(user) ? 1 : 0);
+  }
+
+  /** {@return a part of a user's followers, which includes a viewer's change in the same way} */
+  public List<String> followers(String user, String after, int count, Viewer viewer)
+      throws SQLException {
+    String query =
+        """
+        SELECT follower FROM (
+          SELECT follower FROM followers WHERE followee = ? AND follower <> ?
+          UNION ALL SELECT ?::text WHERE ?) AS seen
+        WHERE follower > ? ORDER BY follower LIMIT ?
+        """;
+    Object[] values = {user, viewer.name(), viewer.name(), viewer.follows(user), after, count};
+    return shards.inTransaction(
+        user, transaction -> transaction.sql().list(query, row -> row.getString(1), values));
+  }
+
+  /**
+   * {@return some posts with like counts that include a viewer's change in the same way} It costs a
+   * query on each shard where one of the posts has a like.
+   */
+  public List<Post> withLikeCounts(List<Post> posts, Viewer viewer) throws SQLException {
+    Map<String, List<Post>> byShard = new HashMap<>();
+    for (Post post : posts) {
+      if (post.likes() > 0 || viewer.liked().contains(post.id())) {
+        byShard
+            .computeIfAbsent(shards.shardOf(post.key().author()), _ -> new ArrayList<>())
+            .add(post);
+      }
+    }
+    Map<Long, Integer> counts = new HashMap<>();
+    for (List<Post> ofShard : byShard.values()) {
+      for (Map.Entry<Long, Integer> others : countLikesOfOthers(ofShard, viewer.name())) {
+        int own = viewer.liked().contains(others.getKey()) ? 1 : 0;
+        counts.put(others.getKey(), others.getValue() + own);
+      }
+    }
+    return posts.stream()
+        .map(post -> post.withLikes(counts.getOrDefault(post.id(), post.likes())))
+        .toList();
+  }
+
+  /** Reads each counter and the liker's own row at one moment. Omits a post that has just moved. */
+  private List<Map.Entry<Long, Integer>> countLikesOfOthers(List<Post> ofOneShard, String liker)
+      throws SQLException {
+    String query =
+        """
+        SELECT id, likes - (SELECT count(*) FROM likers WHERE author = p.author AND post = p.id AND liker = ?)
+        FROM posts p JOIN unnest(?::text[], ?::bigint[]) AS shown (author, id) USING (author, id)
+        """;
+    List<String> authors = ofOneShard.stream().map(post -> post.key().author()).toList();
+    List<String> ids = ofOneShard.stream().map(post -> Long.toString(post.id())).toList();
+    return shards.inTransaction(
+        authors.getFirst(),
+        transaction ->
+            transaction
+                .sql()
+                .list(query, row -> Map.entry(row.getLong(1), row.getInt(2)), liker, authors, ids));
   }
 
   /** Follows or unfollows a user. Idempotent. */

@@ -77,12 +77,12 @@ final class Logins {
   }
 
   void withCookie(Visit visit, Admission admission) throws IOException, SQLException {
-    visit.checkCsrf();
+    visit.checkOrigin();
     try {
       String token = sessions.open(admission.admit(visit));
       endSession(visit); // The browser forgets it, so its user could never log it out.
       visit.setToken(token);
-      Views.done(visit, "/", Map.of());
+      Views.done(visit, visit.pageAfterLogin(), Map.of());
     } catch (RequestException e) {
       visit.http.status(e.status());
       showForm(visit, Map.of("error", requireNonNull(e.getMessage()), "typed", nameOf(visit)));
@@ -95,7 +95,7 @@ final class Logins {
   }
 
   void logOut(Visit visit) throws IOException {
-    visit.checkCsrf();
+    visit.checkOrigin();
     endSession(visit);
     visit.becomeGuest();
     Views.done(visit, "/", Map.of());

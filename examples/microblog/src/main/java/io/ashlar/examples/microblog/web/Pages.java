@@ -4,6 +4,7 @@ import io.ashlar.cache.CacheLoadException;
 import io.ashlar.examples.microblog.feed.PostPage;
 import io.ashlar.examples.microblog.feed.Ranking;
 import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.social.Accounts;
 import io.ashlar.examples.microblog.social.Comments;
 import io.ashlar.examples.microblog.social.Draft;
 import io.ashlar.examples.microblog.social.Graph;
@@ -88,7 +89,7 @@ final class Pages {
                 services.posts().of(name, PostPage.parse(visit.query("cursor")), size + 1), size),
             viewer);
     data.put("followerCount", followers);
-    data.put("followers", Name.all(graph.followers(name, "", SHOWN_NAMES)));
+    data.put("followers", Name.all(graph.followers(name, "", SHOWN_NAMES, viewer)));
     data.put("followingCount", following.size());
     data.put("following", Name.all(following.subList(0, Math.min(following.size(), SHOWN_NAMES))));
     data.put("followed", viewer.authors().contains(name));
@@ -103,14 +104,44 @@ final class Pages {
             new Name(name),
             "self",
             name.equals(viewer.name()),
+            "hasMoreFollowers",
+            followers > SHOWN_NAMES,
             "reach",
             String.format(Locale.ROOT, "%,d", followers)));
   }
 
+  void followers(Visit visit) throws IOException, SQLException {
+    String name = visit.nameInPath();
+    String after = visit.query("cursor");
+    if (!after.isEmpty() && !Accounts.isName(after)) {
+      throw new RequestException(400, "The cursor is the name after which the list goes on.");
+    }
+    Viewer viewer = viewerOrGuest(visit);
+    int count = services.graph().followerCount(name, viewer);
+    int size = visit.pageSize();
+    List<String> found = services.graph().followers(name, after, size + 1, viewer);
+    views.show(
+        visit,
+        "followers",
+        Map.of(
+            "followerCount",
+            count,
+            "followers",
+            Name.all(found.stream().limit(size).toList()),
+            "next",
+            found.size() > size ? found.get(size - 1) : ""),
+        Map.of(
+            "title",
+            "Followers of " + name,
+            "person",
+            new Name(name),
+            "reach",
+            String.format(Locale.ROOT, "%,d", count)));
+  }
+
   void post(Visit visit) throws IOException, SQLException {
     Post post = services.posts().get(visit.postInPath());
-    Viewer viewer = withLikesOf(viewerOrGuest(visit), List.of(post));
-    int likes = services.graph().likeCount(post.key(), viewer);
+
     int size = visit.pageSize();
     List<Comments.Comment> found =
         services.comments().of(post.key(), PostPage.parse(visit.query("cursor")), size + 1);
@@ -118,7 +149,7 @@ final class Pages {
         visit,
         "thread",
         Map.of(
-            "post", PostView.of(post.withLikes(likes), viewer),
+            "post", viewsOf(List.of(post), viewerOrGuest(visit)).getFirst(),
             "replies", found.stream().limit(size).map(PostView::of).toList(),
             "next", found.size() > size ? Long.toString(found.get(size - 1).id()) : ""),
         Map.of("title", "Post by " + post.key().author(), "large", true));
@@ -133,18 +164,21 @@ final class Pages {
     }
   }
 
-  private Viewer withLikesOf(Viewer viewer, List<Post> posts) {
+  /** Every page shows its posts through this method, so all pages agree about their likes. */
+  private List<PostView> viewsOf(List<Post> posts, Viewer cached) {
     try {
-      return services.graph().withLikesOf(viewer, posts);
+      Viewer viewer = services.graph().withLikesOf(cached, posts);
+      List<Post> counted =
+          viewer.equals(GUEST) ? posts : services.graph().withLikeCounts(posts, viewer);
+      return counted.stream().map(post -> PostView.of(post, viewer)).toList();
     } catch (SQLException | ResilienceException shardIsDown) {
-      return viewer;
+      return posts.stream().map(post -> PostView.of(post, cached)).toList();
     }
   }
 
-  private Map<String, Object> dataOf(PostPage page, Viewer cached) {
-    Viewer viewer = withLikesOf(cached, page.posts());
+  private Map<String, Object> dataOf(PostPage page, Viewer viewer) {
     Map<String, Object> data = new LinkedHashMap<>();
-    data.put("posts", page.posts().stream().map(post -> PostView.of(post, viewer)).toList());
+    data.put("posts", viewsOf(page.posts(), viewer));
     data.put("next", page.next());
     data.put("degraded", page.isDegraded());
     return data;

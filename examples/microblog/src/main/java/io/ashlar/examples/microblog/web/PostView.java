@@ -34,14 +34,15 @@ record PostView(
 
   static PostView of(Post post, Viewer viewer) {
     String author = post.key().author();
+    boolean isLiked = viewer.liked().contains(post.id());
     return new PostView(
         Long.toString(post.id()),
         author,
         post.text(),
         post.image(),
-        post.likes(),
+        isLiked ? Math.max(1, post.likes()) : post.likes(), // A cached count can lack the own like.
         post.comments(),
-        viewer.liked().contains(post.id()),
+        isLiked,
         author.equals(viewer.name()));
   }
 
@@ -52,14 +53,6 @@ record PostView(
 
   Name by() {
     return new Name(author);
-  }
-
-  /**
-   * Returns the like count to display. The stored count is updated asynchronously, so it can still
-   * be zero after the viewer has liked the post.
-   */
-  int shownLikes() {
-    return liked ? Math.max(1, likes) : likes;
   }
 
   String path() {

@@ -110,6 +110,7 @@ public final class Site implements AutoCloseable {
     get(config, "/", pages::home);
     get(config, "/search", pages::search);
     get(config, "/users/{name}", pages::profile);
+    get(config, "/users/{name}/followers", pages::followers);
     get(config, POST_PATH, pages::post);
     get(config, "/live", live::open);
     get(config, "/signup", visit -> logins.showForm(visit, Map.of()));

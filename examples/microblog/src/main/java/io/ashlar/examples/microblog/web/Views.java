@@ -51,6 +51,8 @@ final class Views {
     String user = visit.userOrNull();
     model.put("me", user == null ? "" : new Name(user));
     model.put("csrf", visit.csrf());
+    String origin = visit.pageAfterLogin();
+    model.put("comeBack", origin.equals("/") ? "" : "?next=" + URLEncoder.encode(origin, UTF_8));
     model.put("key", UUID.randomUUID());
     model.put("maxImageBytes", Images.MAX_BYTES);
     model.put("maxImageMegabytes", Images.MAX_BYTES / 1_000_000);

@@ -38,6 +38,9 @@ final class Visit {
   private static final Pattern QUALITY = Pattern.compile("; *q=([01](?:\\.\\d{1,3})?)");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
+  /** A path on this site. A browser would take two slashes, or a backslash, for another host. */
+  private static final Pattern OWN_PATH = Pattern.compile("/(?![/\\\\])[!-~]{0,2000}");
+
   final Context http;
   private final boolean hasBearer;
   private String token;
@@ -110,6 +113,28 @@ final class Visit {
       throw new RequestException(
           403, "This form has expired, or comes from another site. Reload the page.");
     }
+  }
+
+  /**
+   * Checks a form that logs in or out. A login in another tab makes its hash obsolete, so it is
+   * enough that the browser vouches for the form's origin, in a header that no page can set. Other
+   * forms need the hash, because they must not act for whoever has logged in since.
+   */
+  void checkOrigin() {
+    if (!header("Sec-Fetch-Site").equals("same-origin")) {
+      checkCsrf();
+    }
+  }
+
+  /** Returns the page that asks for a login. It travels in the address, so each tab has its own. */
+  String pageAfterLogin() {
+    String page = "/";
+    if (http.path().startsWith("/login") || http.path().startsWith("/signup")) {
+      page = query("next");
+    } else if (http.req().getMethod().equals("GET")) {
+      page = http.path() + (http.queryString() == null ? "" : "?" + http.queryString());
+    }
+    return OWN_PATH.matcher(page).matches() ? page : "/";
   }
 
   /** Receives the whole body, so that a slow upload holds no permit of the load shedder. */

@@ -115,6 +115,7 @@ for (const button of buttons) {
   button.onclick = event => {
     if (event.detail > 1) return; // A poll can enable the button between the clicks of a double click.
     buttons.forEach(other => other.disabled = true);
+    one('step').scrollIntoView({block: 'nearest'}); // On a phone, the buttons are far below it.
     command(`/experiments/${button.dataset.experiment}?target=${'aimed' in button.dataset ? one('target').value : ''}`);
   };
 }

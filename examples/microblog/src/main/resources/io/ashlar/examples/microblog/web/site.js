@@ -34,11 +34,18 @@ function replace(old, next) {
   next.querySelectorAll('a, button')[focused]?.focus({preventScroll: true});
 }
 
+// A new post pushes the last one onto the next page, while somebody may be reading it.
+function endsAboveReader(page) {
+  const last = articles(page).at(-1), seen = articles(document).findLast(article => article.getBoundingClientRect().top < innerHeight);
+  return last && seen && idOf(last) > idOf(seen);
+}
+
 // Reads all pages that are shown, because a post on any of them may have changed.
 async function reload() {
   const pages = [await load(location.href)];
   if (one('[name=csrf]', pages[0])?.value !== one('[name=csrf]').value) return location.reload(); // The session has ended.
-  while (pages.length < shownPages() && moreOf(pages.at(-1))) pages.push(await load(moreOf(pages.at(-1))));
+  while ((pages.length < shownPages() || endsAboveReader(pages.at(-1))) && moreOf(pages.at(-1))) pages.push(await load(moreOf(pages.at(-1))));
+  if (pages.length > shownPages()) remember({pages: pages.length});
   merge(pages);
 }
 

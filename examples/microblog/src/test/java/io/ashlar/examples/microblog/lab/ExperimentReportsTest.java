@@ -12,7 +12,9 @@ import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -90,15 +92,39 @@ class ExperimentReportsTest {
     }
     SiblingBucket<String, Timeline> timelines =
         deployment.store.siblingBucket("timelines", String.class, Timeline.class);
-    assertThat(timelines.get(population.lastFan()).values()).isEmpty();
+    assertThat(timelines.get(population.fans().getLast()).values()).isEmpty();
 
     CompletableFuture<String> report = begin(Experiment.CELEBRITY);
-    awaitUnlessDone(report, () -> experiments.running().step().contains("reached the last"));
+    Set<String> steps = ConcurrentHashMap.newKeySet();
+    awaitUnlessDone(
+        report,
+        () -> {
+          steps.add(experiments.running().step());
+          return experiments.running().step().contains("reached the last");
+        });
 
-    assertThat(timelines.get(population.lastFan()).values())
+    assertThat(timelines.get(population.fans().getLast()).values())
         .as("the last fan's timeline after: %s", experiments.running().step())
         .isNotEmpty();
     assertThat(report.join()).contains("pushed, and reached the last of 5,000 fans");
+    assertThat(steps)
+        .anyMatch(step ->
+            step.matches("The push has reached [\\d,]+ of 5,000 fans. Events in the queue.*"));
+  }
+
+  @Test
+  void nextStartKeepsAnUnfollow() {
+    String ada = population.tokenOf("ada");
+    Client.insist(() -> client.post(ada, "/users/grace/unfollow"));
+
+    new Population(deployment::shards, deployment.store, 5_000).load(client);
+
+    assertThat(
+            Client.insist(() -> client.get(ada, "/users/ada"))
+                .get("following")
+                .findValuesAsString("name"))
+        .contains("barbara")
+        .doesNotContain("grace");
   }
 
   /** A report measures its time and its requests from the same start, so the count proves both. */

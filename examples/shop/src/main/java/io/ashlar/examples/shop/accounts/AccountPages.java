@@ -1,5 +1,6 @@
 package io.ashlar.examples.shop.accounts;
 
+import io.ashlar.examples.shop.platform.NextPage;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
@@ -62,8 +63,10 @@ class AccountPages {
       HttpServletResponse response,
       Model model) {
     // After the login, an OAuth flow continues on the site of its client.
-    SavedRequest next = new HttpSessionRequestCache().getRequest(request, response);
-    model.addAttribute("forClient", next != null && next.getRedirectUrl().contains("/oauth2/"));
+    SavedRequest flow = new HttpSessionRequestCache().getRequest(request, response);
+    model.addAttribute("forClient", flow != null && NextPage.of(request).isEmpty());
+    model.addAttribute("next", NextPage.of(request));
+    model.addAttribute("register", NextPage.passOn("/register", request));
     model.addAttribute("email", query.containsKey("error") ? typedEmail : null);
     for (String notice : List.of("error", "expired", "logout", "registered")) {
       model.addAttribute(notice, query.containsKey(notice));
@@ -72,28 +75,33 @@ class AccountPages {
   }
 
   @GetMapping("/register")
-  String form() {
+  String form(HttpServletRequest request, Model model) {
+    model.addAttribute("next", NextPage.of(request));
     return "register";
   }
 
   @PostMapping("/register")
-  ModelAndView register(@Valid Registration form, BindingResult result) {
+  ModelAndView register(
+      @Valid Registration form, BindingResult result, HttpServletRequest request) {
     List<String> errors = new ArrayList<>();
     for (FieldError error : result.getFieldErrors()) {
       errors.add("The " + error.getField() + " " + error.getDefaultMessage() + ".");
     }
     if (errors.isEmpty()) {
       if (!AccountsPart.fitsBcrypt(form.password())) {
-        errors.add("The password must not exceed 72 bytes.");
+        errors.add(
+            "This password is too long. It can have 72 characters, and fewer if it has accents, emoji or other alphabets.");
       } else if (accounts.register(form.email(), form.name(), form.password(), /* admin= */ false)
           || accounts.exists(form.email(), form.name(), form.password())) {
-        return new ModelAndView("redirect:/login?registered");
+        return new ModelAndView("redirect:" + NextPage.passOn("/login?registered", request));
       } else {
         errors.add("This email is already registered.");
       }
     }
     return new ModelAndView(
-        "register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
+        "register",
+        Map.of("form", form, "errors", errors, "next", NextPage.of(request)),
+        HttpStatus.BAD_REQUEST);
   }
 
   /**

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The filters, the order and the position of a list. Null selects the default. */
 record ProductQuery(
-    @Parameter(description = "A part of the name or category") @Size(max = 100) @Nullable String q,
+    @Parameter(description = "Parts of the name or category, in any order") @Size(max = 100)
+        @Nullable String q,
     @Nullable String category,
     @Nullable Long minPriceCents,
     @Nullable Long maxPriceCents,

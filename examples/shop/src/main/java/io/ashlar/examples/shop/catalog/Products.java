@@ -50,9 +50,12 @@ class Products {
       throw Problems.invalid("sort", "must be one of " + new TreeSet<>(SORTABLE.keySet()));
     }
     Where where = new Where();
-    where.add(
-        "strpos(%s, %s) > 0".formatted(fold("name || ' ' || category"), fold("btrim(?)")),
-        query.q());
+    for (String word : requireNonNullElse(query.q(), "").strip().split("\\s+", -1)) {
+      if (!word.isEmpty()) {
+        where.add(
+            "strpos(%s, %s) > 0".formatted(fold("name || ' ' || category"), fold("?::text")), word);
+      }
+    }
     where.add("category = ?", query.category());
     where.add("price_cents >= ?", query.minPriceCents());
     where.add("price_cents <= ?", query.maxPriceCents());

@@ -32,7 +32,9 @@ class Stock implements Catalog {
 
   @Override
   public Optional<Offer> offer(long productId) {
-    return products.find(productId).map(product -> new Offer(product.name(), product.priceCents()));
+    return products
+        .find(productId)
+        .map(product -> new Offer(product.name(), product.priceCents(), product.stock()));
   }
 
   @Override

@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /** Prices and stock, for the part that takes orders. */
 public interface Catalog {
-  /** The current name and unit price of a product. */
-  record Offer(String name, long priceCents) {}
+  /** The current name, unit price and stock of a product. */
+  record Offer(String name, long priceCents, int stock) {}
 
   /** {@return the offer, or empty if the product does not exist} */
   @Idempotent

@@ -116,9 +116,13 @@ class FlashSales {
     } catch (DuplicateKeyException repeated) {
       // The buyer already has a unit, so the earlier order is returned below.
     }
-    return sales
-        .orderOf(sale.id(), buyer)
-        .map(earlier -> new Orders.Placement(history.load(earlier), true));
+    Optional<Order> earlier = sales.orderOf(sale.id(), buyer).map(history::load);
+    if (earlier.isPresent() && earlier.get().status() == Order.Status.CANCELLED) {
+      // Its saga frees the unit only after the refund, which can take long.
+      sales.giveBack(sale.id(), earlier.get().id());
+      return commit(sale, buyer, method);
+    }
+    return earlier.map(placed -> new Orders.Placement(placed, true));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.ashlar.sharding.transaction.Saga;
+import io.ashlar.sharding.transaction.SagaState;
 import io.ashlar.spring.InboxListener;
 import io.ashlar.spring.guard.Guards;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -116,6 +117,14 @@ class Fulfilment implements AutoCloseable {
   @InboxListener(topic = PaymentSettled.TOPIC, group = "orders")
   void onPayment(PaymentSettled payment) {
     wake(payment.orderId());
+  }
+
+  /** Returns whether an order can no longer change. After a cancellation, a refund may follow. */
+  boolean isFinished(String id) throws SQLException {
+    return saga.status(id)
+        .map(status ->
+            status.state() == SagaState.COMPLETED || status.state() == SagaState.COMPENSATED)
+        .orElse(true);
   }
 
   private void wake(String id) {

@@ -6,6 +6,7 @@ import io.ashlar.examples.shop.platform.Money;
 import io.ashlar.examples.shop.platform.Problems;
 import jakarta.validation.Valid;
 import java.security.Principal;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -27,12 +28,15 @@ import org.springframework.web.servlet.ModelAndView;
 class OrderPages {
   private final Catalog catalog;
   private final Orders orders;
+  private final Fulfilment fulfilment;
   private final History history;
   private final Summaries summaries;
 
-  OrderPages(Catalog catalog, Orders orders, History history, Summaries summaries) {
+  OrderPages(
+      Catalog catalog, Orders orders, Fulfilment fulfilment, History history, Summaries summaries) {
     this.catalog = catalog;
     this.orders = orders;
+    this.fulfilment = fulfilment;
     this.history = history;
     this.summaries = summaries;
   }
@@ -68,6 +72,7 @@ class OrderPages {
       return formAgain(productId, fields, HttpStatus.BAD_REQUEST, error);
     }
     try {
+      orders.checkStock(user.getName(), key.toString(), input);
       Order order = orders.place(user.getName(), key.toString(), input).order();
       return new ModelAndView("redirect:/orders/" + order.id());
     } catch (ErrorResponseException rejection) {
@@ -101,7 +106,10 @@ class OrderPages {
       Principal user,
       @PathVariable UUID id,
       @RequestParam(defaultValue = "false") boolean repeated,
-      Model model) {
+      Model model)
+      throws SQLException {
+    // The saga is read first, so a page that stops polling has the final state of the order.
+    model.addAttribute("unfinished", !fulfilment.isFinished(id.toString()));
     Order order = orders.get(user.getName(), id);
     model.addAttribute("order", order).addAttribute("events", history.entries(order.id()));
     model.addAttribute("repeated", repeated).addAttribute("payBy", history.payBy(order.id()));

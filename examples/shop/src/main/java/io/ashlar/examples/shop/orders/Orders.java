@@ -131,6 +131,22 @@ class Orders {
     return request.map(known -> new Placement(history.load(known.orderId()), true));
   }
 
+  /**
+   * Rejects a new order that exceeds the stock, so that a form can show the reason. Only the saga's
+   * reservation is binding.
+   */
+  public void checkStock(String customer, String key, Input input) {
+    if (replay(customer, key, input).isEmpty()) {
+      int stock = offer(input.productId()).stock();
+      // The first click of a double click may have taken the units meanwhile.
+      if (stock < input.quantity() && replay(customer, key, input).isEmpty()) {
+        String reason =
+            stock == 0 ? "This product is sold out." : "The shop has only " + stock + " in stock.";
+        throw Problems.of(HttpStatus.CONFLICT, reason + " No order was placed.");
+      }
+    }
+  }
+
   public Catalog.Offer offer(long productId) {
     return catalog
         .offer(productId)

@@ -3,11 +3,12 @@ package io.ashlar.examples.shop.platform;
 import static java.util.Objects.requireNonNullElse;
 import static org.springframework.http.HttpMethod.GET;
 import static org.springframework.http.HttpMethod.POST;
-import static org.springframework.security.config.Customizer.withDefaults;
 
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -18,6 +19,7 @@ import org.springframework.security.authentication.InternalAuthenticationService
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
 import org.springframework.security.config.http.SessionCreationPolicy;
+import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.session.SessionRegistry;
@@ -25,6 +27,7 @@ import org.springframework.security.oauth2.server.resource.web.BearerTokenAuthen
 import org.springframework.security.web.AuthenticationEntryPoint;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.access.AccessDeniedHandler;
+import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
 
 /** The access rules: tokens for the API, nothing for the shop window, sessions for the rest. */
 @Configuration(proxyBeanMethods = false)
@@ -95,15 +98,24 @@ class Security {
   @Order(4)
   SecurityFilterChain pages(HttpSecurity http, SessionRegistry registry) {
     return withHeaders(http)
-        .csrf(withDefaults())
+        .csrf(csrf -> csrf.ignoringRequestMatchers(Security::isOwnLoginOrLogout))
+        .requestCache(AbstractHttpConfigurer::disable)
         .authorizeHttpRequests(rules ->
             rules
                 .requestMatchers("/login", "/register", "/session")
                 .permitAll()
                 .anyRequest()
                 .authenticated())
-        .formLogin(login -> login.loginPage("/login").failureHandler(Security::onFailedLogin))
-        .exceptionHandling(errors -> errors.accessDeniedHandler(Security::onInvalidForm))
+        .formLogin(login ->
+            login
+                .loginPage("/login")
+                .successHandler(Security::onLogin)
+                .failureHandler(Security::onFailedLogin))
+        .exceptionHandling(errors ->
+            errors
+                .authenticationEntryPoint(
+                    (request, response, _) -> response.sendRedirect(NextPage.loginFor(request)))
+                .accessDeniedHandler(Security::onInvalidForm))
         .sessionManagement(sessions ->
             sessions
                 .sessionFixation(fixation -> fixation.changeSessionId())
@@ -111,6 +123,26 @@ class Security {
                 .sessionRegistry(registry)
                 .expiredUrl("/login?expired"))
         .build();
+  }
+
+  /**
+   * A login in another tab makes the token of a form obsolete. To log in or out, it is enough that
+   * the browser vouches for the form's origin, in a header that no page can set.
+   */
+  private static boolean isOwnLoginOrLogout(HttpServletRequest request) {
+    return List.of("/login", "/logout").contains(request.getRequestURI())
+        && "same-origin".equals(request.getHeader("Sec-Fetch-Site"));
+  }
+
+  private static void onLogin(
+      HttpServletRequest request, HttpServletResponse response, Authentication user)
+      throws IOException, ServletException {
+    if (NextPage.of(request).isEmpty()) { // Only an OAuth flow saves its request in the session.
+      new SavedRequestAwareAuthenticationSuccessHandler()
+          .onAuthenticationSuccess(request, response, user);
+    } else {
+      response.sendRedirect(NextPage.of(request));
+    }
   }
 
   private static void onFailedLogin(
@@ -121,14 +153,14 @@ class Security {
     }
     String email = requireNonNullElse(request.getParameter("username"), "");
     request.getSession().setAttribute("typedEmail", email.length() > 200 ? "" : email);
-    response.sendRedirect("/login?error");
+    response.sendRedirect(NextPage.passOn("/login?error", request));
   }
 
   private static void onInvalidForm(
       HttpServletRequest request, HttpServletResponse response, AccessDeniedException failure)
       throws IOException {
     if (SecurityContextHolder.getContext().getAuthentication() == null) {
-      response.sendRedirect("/login?expired");
+      response.sendRedirect(NextPage.passOn("/login?expired", request));
     } else {
       Problems.send(
           request, response, HttpStatus.FORBIDDEN, "This form has expired. Load its page again.");

@@ -166,12 +166,11 @@ public final class StandIns implements AutoCloseable {
     byte[] body = exchange.getRequestBody().readAllBytes();
     Charge known = charges.get(key);
     Reply missing = new Reply(404, "text/plain", "not found");
+    Reply down = new Reply(503, "text/plain", "down for maintenance");
     return switch (exchange.getRequestMethod() + " /" + path[1]) {
-      case "POST /charges" ->
-          chargesFail
-              ? new Reply(503, "text/plain", "down for maintenance")
-              : charge(key, JSON.readTree(body));
-      case "POST /refunds" -> Reply.json(charges.update(key, StandIns::refunded));
+      case "POST /charges" -> chargesFail ? down : charge(key, JSON.readTree(body));
+      case "POST /refunds" ->
+          chargesFail ? down : Reply.json(charges.update(key, StandIns::refunded));
       case "GET /pay" -> known == null ? missing : paymentPage(known);
       case "POST /pay" -> known == null ? missing : transfer(key);
       // For the attack script, which plays an eavesdropper.

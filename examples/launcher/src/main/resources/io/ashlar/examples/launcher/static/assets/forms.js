@@ -38,10 +38,13 @@ function toast(message) {
   toast.timer = setTimeout(() => box.hidden = true, 8000);
 }
 
+// On a phone, the result of a button can lie outside the window.
+const reveal = element => element.scrollIntoView({block: 'nearest'});
+
 // Shows an error on its form. A form that is only a button may leave it to the page's toast.
 function report(form, message) {
   const alert = form.querySelector('[role=alert]');
-  if (alert) Object.assign(alert, {textContent: message, hidden: !message});
+  if (alert) reveal(Object.assign(alert, {textContent: message, hidden: !message}));
   else if (message) toast(message);
 }
 
@@ -61,6 +64,7 @@ async function sendInBackground(form) {
     form.replaceWith(corrected);
     corrected.dispatchEvent(new Event('input', {bubbles: true})); // Its values may have changed.
     (corrected.querySelector('[autofocus]') ?? corrected.querySelector('button')).focus();
+    reveal(alert);
   } else {
     report(form, alert?.textContent || UNAVAILABLE);
     release(form);
