@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
@@ -29,7 +28,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * Serves the admin page, {@code /metrics}, {@code /health} and {@code /ready} in threads of its
@@ -237,11 +235,8 @@ public final class AdminServer implements AutoCloseable {
     if (found == null) {
       return new Response(404, TEXT, "no such cluster\n");
     }
-    ClusterSnapshot snapshot = found.balancer().snapshot();
     List<KeyOwner<Member>> owners =
-        IntStream.range(0, snapshot.members().size())
-            .filter(snapshot::isAvailable)
-            .mapToObj(snapshot::member)
+        Cluster.inRotation(found.balancer().snapshot()).stream()
             .map(m -> new KeyOwner<>(m.endpoint().id(), m.endpoint().weight(), m))
             .toList();
     if (owners.isEmpty()) {

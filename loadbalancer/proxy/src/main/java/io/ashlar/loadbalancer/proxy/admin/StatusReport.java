@@ -11,6 +11,7 @@ import io.ashlar.loadbalancer.proxy.relay.ProxyContext;
 import io.ashlar.loadbalancer.proxy.relay.Router;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The state of all routes and clusters as JSON, for the admin page. */
@@ -44,6 +45,7 @@ record StatusReport(ProxyContext context) {
 
   private static Json cluster(Cluster cluster) {
     ClusterSnapshot snapshot = cluster.balancer().snapshot();
+    Set<Member> inRotation = Set.copyOf(Cluster.inRotation(snapshot));
     RequestStats stats = cluster.stats();
     return new Json()
         .string("name", cluster.name())
@@ -68,10 +70,9 @@ record StatusReport(ProxyContext context) {
             cluster.unresolved().stream().map(endpoint -> Json.quoted(endpoint.id())).toList())
         .value(
             "endpoints",
-            IntStream.range(0, snapshot.members().size())
-                .mapToObj(index ->
-                    endpoint(cluster, snapshot.member(index))
-                        .value("inRotation", snapshot.isAvailable(index)))
+            snapshot.members().stream()
+                .map(member ->
+                    endpoint(cluster, member).value("inRotation", inRotation.contains(member)))
                 .toList());
   }
 

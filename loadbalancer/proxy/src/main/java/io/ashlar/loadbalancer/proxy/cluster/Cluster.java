@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy.cluster;
 
+import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.EndpointSource;
@@ -34,6 +35,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,6 +266,21 @@ public final class Cluster {
   /** Returns whether a server still belongs to the cluster. */
   public boolean lists(Endpoint endpoint) {
     return endpoint.address().equals(addressesById.get(endpoint.id()));
+  }
+
+  /**
+   * Returns the servers that get new requests. Those are the backups only while no regular server
+   * is healthy, and also unhealthy servers in panic mode.
+   */
+  public static List<Member> inRotation(ClusterSnapshot snapshot) {
+    boolean prefersRegular =
+        snapshot.members().stream()
+            .anyMatch(member -> isServing(member) && !isBackup(member.endpoint()));
+    return IntStream.range(0, snapshot.members().size())
+        .filter(snapshot::isAvailable)
+        .mapToObj(snapshot::member)
+        .filter(member -> !prefersRegular || !isBackup(member.endpoint()))
+        .toList();
   }
 
   public static boolean isBackup(Endpoint endpoint) {
