@@ -3,8 +3,10 @@ package io.ashlar.resilience.timeout;
 import io.ashlar.resilience.Call;
 import jakarta.persistence.EntityManager;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -69,18 +71,60 @@ final class TransactionFence {
       if (bound.isEmpty()) {
         return call;
       }
-      boolean mayWrite =
-          TransactionSynchronizationManager.isActualTransactionActive()
-              && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
       Map<Object, Fence> fences = new HashMap<>();
       bound.forEach((key, holder) -> {
-        // The caller has fences itself if it runs under another time limiter.
-        if (holder instanceof Fence || (mayWrite && holder instanceof ResourceHolder)) {
+        if (holder instanceof Fence) { // The caller runs under another time limiter.
           fences.put(key, fenceFor(holder, limiter));
         }
       });
+      if (canRollBack()) {
+        Map<Object, Object> enlisted = new HashMap<>(bound);
+        enlisted.values().removeIf(holder -> !isInTransaction(holder));
+        // The flag describes only the innermost transaction. Two holders of one kind reveal that
+        // there is another one, of a second transaction manager.
+        boolean isOnlyOne =
+            enlisted.values().stream().map(Object::getClass).distinct().count() == enlisted.size();
+        if (!isOnlyOne || !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+          enlisted.forEach((key, holder) -> fences.put(key, fenceFor(holder, limiter)));
+        }
+      }
       Thread caller = Thread.currentThread();
       return () -> Thread.currentThread().equals(caller) ? call.call() : callBehind(fences, call);
+    }
+
+    /** Spring still reports an active transaction to the callbacks that follow its end. */
+    private static boolean canRollBack() {
+      return TransactionSynchronizationManager.isActualTransactionActive()
+          && TransactionSynchronizationManager.isSynchronizationActive() // not in afterCompletion
+          && !isAfterCommit();
+    }
+
+    /** Only the stack shows this phase. A callback may also have begun a further transaction. */
+    private static boolean isAfterCommit() {
+      return StackWalker.getInstance()
+          .walk(frames ->
+              frames
+                  .filter(frame -> frame.getClassName().startsWith(SPRING + "transaction."))
+                  .map(StackWalker.StackFrame::getMethodName)
+                  .filter(
+                      Set.of("invokeAfterCommit", "execute", "invokeWithinTransaction")::contains)
+                  .findFirst())
+          .filter("invokeAfterCommit"::equals)
+          .isPresent();
+    }
+
+    /**
+     * Spring also binds resources that are only used during a transaction, and are no part of it.
+     */
+    private static boolean isInTransaction(Object holder) {
+      if (holder instanceof Fence) {
+        return false;
+      } else if (HAS_JDBC && JdbcFence.canReplace(holder)) {
+        return JdbcFence.isInTransaction(holder);
+      }
+      return HAS_JPA && JpaFence.canReplace(holder)
+          ? JpaFence.isInTransaction(holder)
+          : holder instanceof ResourceHolder;
     }
 
     private static Fence fenceFor(Object holder, String limiter) {
@@ -107,7 +151,7 @@ final class TransactionFence {
       return new IllegalTransactionStateException(
           "time limiter "
               + limiter
-              + " makes this call in another thread, outside the caller's transaction, so a rollback would not undo it. Build the limiter with inCallerThread(), or begin the transaction inside the call");
+              + " makes this call in another thread, outside the caller's transaction, so a rollback would not undo it. Build the limiter with inCallerThread(), or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW");
     }
   }
 
@@ -122,6 +166,16 @@ final class TransactionFence {
     static boolean canReplace(Object holder) {
       return holder instanceof JdbcFence || holder.getClass() == ConnectionHolder.class;
     }
+
+    static boolean isInTransaction(Object holder) {
+      ConnectionHolder connection = (ConnectionHolder) holder;
+      try {
+        return connection.getConnectionHandle() != null
+            && !connection.getConnection().getAutoCommit();
+      } catch (SQLException broken) {
+        return true;
+      }
+    }
   }
 
   private static final class JpaFence extends EntityManagerHolder implements Fence {
@@ -133,6 +187,10 @@ final class TransactionFence {
 
     static boolean canReplace(Object holder) {
       return holder instanceof JpaFence || holder.getClass() == EntityManagerHolder.class;
+    }
+
+    static boolean isInTransaction(Object holder) {
+      return ((EntityManagerHolder) holder).getEntityManager().isJoinedToTransaction();
     }
 
     /** Returns an entity manager that Spring can log, but that cannot be used. */

@@ -11,6 +11,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceConfiguration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +29,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -178,5 +180,56 @@ class TransactionFenceTest {
     } finally {
       TransactionSynchronizationManager.unbindResource("broker");
     }
+  }
+
+  @Test
+  void callbacksAfterTheCommitAreNotFenced() {
+    List<List<String>> seen = new ArrayList<>();
+    TransactionSynchronization callbacks =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            seen.add(limiter.call(TransactionFenceTest::bookings));
+          }
+
+          @Override
+          public void afterCompletion(int status) {
+            seen.add(limiter.call(TransactionFenceTest::bookings));
+          }
+        };
+
+    inTransaction(
+        PROPAGATION_REQUIRED,
+        () -> {
+          book("debit");
+          TransactionSynchronizationManager.registerSynchronization(callbacks);
+        });
+
+    assertThat(seen).containsExactly(List.of("debit"), List.of("debit"));
+  }
+
+  @Test
+  void databaseThatIsNoPartOfTheTransactionIsNotFenced() {
+    JdbcTemplate other = new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:"));
+
+    bookAndRollBack(() -> {
+      other.execute("SELECT 1");
+      limiter.run(() -> other.execute("SELECT 1"));
+    });
+  }
+
+  @Test
+  void readOnlyTransactionOfAnotherManagerDoesNotLiftTheFence() {
+    TransactionTemplate readOnly =
+        new TransactionTemplate(
+            new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    readOnly.setReadOnly(true);
+
+    assertThatThrownBy(() ->
+            bookAndRollBack(
+                () -> readOnly.executeWithoutResult(_ -> limiter.run(() -> book("credit")))))
+        .hasMessageContaining("inCallerThread()");
+
+    assertThat(bookings()).isEmpty();
   }
 }
