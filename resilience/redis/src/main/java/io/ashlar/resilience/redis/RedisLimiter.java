@@ -2,7 +2,6 @@ package io.ashlar.resilience.redis;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
-import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.call.PermitGuard;
 import io.ashlar.resilience.call.QueuedFuture;
@@ -70,6 +69,7 @@ public final class RedisLimiter {
   private final ScriptArguments arguments;
   private final String[] onePermitArguments;
   private final Script script;
+  private final Backlog backlog = new Backlog(System::nanoTime);
   private final CircuitBreaker breaker;
 
   /** Null if requests are rejected while Redis is unavailable. */
@@ -213,17 +213,18 @@ public final class RedisLimiter {
       return NO_RESPONSE;
     }
     long startNanos = breaker.startNanos();
+    int ahead = backlog.enter();
     try {
       long result =
           script.run(
               prefix + key, permits == 1 ? onePermitArguments : arguments.forPermits(permits));
-      breaker.release(breakerPermit, startNanos, Outcome.SUCCESS);
+      breaker.release(breakerPermit, startNanos, backlog.leave(ahead, null));
       return result;
     } catch (RedisCommandInterruptedException e) {
-      breaker.release(breakerPermit, startNanos, Outcome.NONE);
+      breaker.release(breakerPermit, startNanos, backlog.leave(ahead, e));
       return NO_RESPONSE;
     } catch (RuntimeException e) { // includes the failures of a connection that is being closed
-      breaker.release(breakerPermit, startNanos, Outcome.FAILURE);
+      breaker.release(breakerPermit, startNanos, backlog.leave(ahead, e));
       logFailure(e);
       return NO_RESPONSE;
     }
@@ -236,11 +237,11 @@ public final class RedisLimiter {
       return CompletableFuture.completedFuture(decideWait(key, 1, NO_RESPONSE));
     }
     long startNanos = breaker.startNanos();
+    int ahead = backlog.enter();
     return script
         .start(prefix + key, onePermitArguments)
         .handle((micros, failure) -> {
-          breaker.release(
-              breakerPermit, startNanos, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
+          breaker.release(breakerPermit, startNanos, backlog.leave(ahead, failure));
           if (failure != null) {
             logFailure(failure);
           }
