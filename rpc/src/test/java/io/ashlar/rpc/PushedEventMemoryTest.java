@@ -118,6 +118,25 @@ class PushedEventMemoryTest {
   }
 
   @Test
+  void stalledConnectionsLeaveTheReserveToOneThatHoldsLittle() {
+    List<CloseableIterator<byte[]>> stalled = new ArrayList<>();
+    for (int connection = 0; connection < 3; connection++) {
+      stalled.addAll(subscribe(connect(), 30));
+    }
+    for (int event = 0; event < 8; event++) {
+      pushToAll(40_000);
+    }
+    eventually(() -> assertThat(buffered()).isGreaterThan(BUDGET * 0.78));
+    open.clear();
+    CloseableIterator<byte[]> healthy = subscribe(connect(), 1).getFirst();
+
+    pushToAll(45_000);
+
+    assertThat(healthy.next()).hasSize(45_000);
+    stalled.forEach(CloseableIterator::close);
+  }
+
+  @Test
   void eventThatCanNeverFitBesideTheOpenSubscriptionsFailsItsStream() {
     List<CloseableIterator<byte[]>> subscriptions = subscribe(feed, 150);
 

@@ -89,9 +89,9 @@ public final class MemoryBudget {
         dequeue(reservation);
         return () -> event.waiter.onDecided(isReserved);
       }
-      if (account.held.get() + countedPartOf(event.bytes) + margin() <= limit / 2) {
-        // The server is full, not this connection, so the events behind would not fit either. A
-        // release therefore costs a few steps, however many connections wait.
+      if (mayUseReserve(account.held.get() + countedPartOf(event.bytes))) {
+        // Even the reserve is used up, so the events behind would not fit either. Few connections
+        // can hold more than this one, so a release costs a few steps, however many wait.
         break;
       }
     }
@@ -104,6 +104,10 @@ public final class MemoryBudget {
    */
   private long countedPartOf(long bytes) {
     return Math.min(bytes, limit / 3);
+  }
+
+  private boolean mayUseReserve(long heldBytes) {
+    return heldBytes <= limit / 64;
   }
 
   /** Returns the memory that pushed events leave to other calls. */
@@ -125,11 +129,15 @@ public final class MemoryBudget {
 
     /** Returns whether some more bytes would fit now, without reserving them. */
     boolean hasRoomFor(long bytes) {
-      return fits(held.get() + bytes, used.get() + bytes);
+      return fits(held.get() + bytes, used.get() + bytes, /* margin= */ 0);
     }
 
-    private boolean hasRoomBesideStanding(long bytes) {
-      return fits(ownStanding.get() + bytes, standing.get() + bytes);
+    private boolean leavesMargin(long margin) {
+      return fits(held.get(), used.get(), margin);
+    }
+
+    private boolean hasRoomBesideStanding(long bytes, long margin) {
+      return fits(ownStanding.get() + bytes, standing.get() + bytes, margin);
     }
 
     private void addStanding(long delta) {
@@ -137,11 +145,11 @@ public final class MemoryBudget {
       standing.addAndGet(delta);
     }
 
-    private boolean fits(long own, long total) {
+    private boolean fits(long own, long total, long margin) {
       long maxPerConnection = limit / 2;
-      boolean mayUseReserve = own <= limit / 64;
       long reserve = limit / 8;
-      return own <= maxPerConnection && total <= (mayUseReserve ? limit : limit - reserve);
+      return own + margin <= maxPerConnection
+          && total + margin <= (mayUseReserve(own) ? limit : limit - reserve);
     }
   }
 
@@ -195,18 +203,18 @@ public final class MemoryBudget {
 
     private synchronized boolean tryAdd(long more, long margin) {
       add(more);
-      return keepIf(account.hasRoomFor(margin), more);
+      return keepIf(account.leavesMargin(margin), more);
     }
 
     /** Leaves a margin for other calls, unless the event could then never fit. */
     private synchronized boolean tryAddEvent(long more) {
       long margin = margin();
       return tryAdd(
-          more, account.hasRoomBesideStanding(growthOverStanding(more) + margin) ? margin : 0);
+          more, account.hasRoomBesideStanding(growthOverStanding(more), margin) ? margin : 0);
     }
 
     private synchronized boolean canEverFit(long more) {
-      return !isClosed && account.hasRoomBesideStanding(growthOverStanding(more));
+      return !isClosed && account.hasRoomBesideStanding(growthOverStanding(more), /* margin= */ 0);
     }
 
     @GuardedBy("this")
