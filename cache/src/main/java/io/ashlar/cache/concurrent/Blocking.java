@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,16 @@ public final class Blocking {
     }
   }
 
+  /** Waits for a permit, and keeps an interrupt for later. */
+  public static void acquireUninterruptibly(Semaphore permits) {
+    PermitBlocker blocker = new PermitBlocker(permits);
+    try {
+      ForkJoinPool.managedBlock(blocker);
+    } catch (RejectedExecutionException | InterruptedException noSpareThread) {
+      blocker.block();
+    }
+  }
+
   /** Waits for a result, and throws as {@link CompletableFuture#get()} does. */
   public static <T extends @Nullable Object> T get(CompletableFuture<T> future)
       throws InterruptedException, ExecutionException {
@@ -63,6 +74,30 @@ public final class Blocking {
           return true;
         });
     return done;
+  }
+
+  private static final class PermitBlocker implements ForkJoinPool.ManagedBlocker {
+    private final Semaphore permits;
+    private boolean hasPermit;
+
+    PermitBlocker(Semaphore permits) {
+      this.permits = permits;
+    }
+
+    @Override
+    public boolean isReleasable() {
+      hasPermit = hasPermit || (!permits.hasQueuedThreads() && permits.tryAcquire());
+      return hasPermit;
+    }
+
+    @Override
+    public boolean block() {
+      if (!hasPermit) {
+        permits.acquireUninterruptibly();
+        hasPermit = true;
+      }
+      return true;
+    }
   }
 
   private record LatchBlocker(CountDownLatch latch) implements ForkJoinPool.ManagedBlocker {

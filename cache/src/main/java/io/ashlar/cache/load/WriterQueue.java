@@ -1,6 +1,7 @@
 package io.ashlar.cache.load;
 
 import io.ashlar.cache.RecursiveLoadException;
+import io.ashlar.cache.concurrent.Blocking;
 import io.ashlar.cache.table.Entry;
 import java.util.concurrent.Semaphore;
 
@@ -43,7 +44,7 @@ final class WriterQueue<K, V> {
   void enterHead() {
     WaitsForGraph.addEdge(() -> owner);
     try {
-      head.acquireUninterruptibly();
+      Blocking.acquireUninterruptibly(head);
     } finally {
       WaitsForGraph.removeEdge();
     }

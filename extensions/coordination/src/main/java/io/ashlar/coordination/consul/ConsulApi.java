@@ -17,8 +17,12 @@ import java.net.http.HttpResponse;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -193,7 +197,7 @@ final class ConsulApi {
     HttpRequest request =
         builder.uri(URI.create(base + "/v1/" + path)).timeout(Duration.ofNanos(nanos)).build();
     try {
-      return new Response(path, http.send(request, head -> bodyWithin(nanos)));
+      return new Response(path, exchange(request, nanos));
     } catch (InterruptedException e) {
       throw Waits.interrupted("call Consul", e);
     } catch (IOException e) {
@@ -203,6 +207,26 @@ final class ConsulApi {
       throw isWrite(request) && wasSent
           ? new UnknownUpdateOutcomeException(message, e)
           : new BackendUnavailableException(message, e);
+    }
+  }
+
+  /**
+   * The JDK's client waits for a future, which in the worker of a pool would run the pool's other
+   * tasks. Its asynchronous method is no way out, because that needs a worker of the common pool.
+   */
+  private HttpResponse<byte[]> exchange(HttpRequest request, long nanos)
+      throws IOException, InterruptedException {
+    if (!ForkJoinTask.inForkJoinPool()) {
+      return http.send(request, head -> bodyWithin(nanos));
+    }
+    FutureTask<HttpResponse<byte[]>> task = new FutureTask<>(() -> exchange(request, nanos));
+    Thread.ofPlatform().daemon().name("ashlar-consul-call").start(task);
+    try {
+      return Blocking.get(task, Long.MAX_VALUE);
+    } catch (ExecutionException | TimeoutException e) {
+      throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+    } finally {
+      task.cancel(true);
     }
   }
 
