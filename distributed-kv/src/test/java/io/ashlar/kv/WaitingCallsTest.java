@@ -9,12 +9,14 @@ import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -126,5 +128,48 @@ class WaitingCallsTest {
     }
 
     assertThat(puts).allSatisfy(Future::get);
+  }
+
+  @Test
+  void burstOfLargeResponsesWaitsForMemory() {
+    cluster = new LocalCluster(builder -> builder.memoryBytes(16 << 20), "ada", "bob");
+    bucket = cluster.startAll().getFirst().bucket("values", String.class, byte[].class);
+    bucket.put("key", new byte[400_000]);
+
+    List<Future<Integer>> reads;
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      reads =
+          Stream.generate(() -> threads.submit(() -> bucket.get("key").length)).limit(300).toList();
+    }
+
+    assertThat(reads).allSatisfy(read -> assertThat(read.get()).isEqualTo(400_000));
+  }
+
+  @Test
+  void bulkCallWaitsForItsTurnOnlyOnce() throws Exception {
+    startAtTheLimit();
+    FutureTask<Map<String, byte[]>> bulk =
+        new FutureTask<>(() -> bucket.getAll(List.of("absent", "key")));
+    startWaiting(bulk);
+    for (int value = 1; value <= 100; value++) {
+      startWaiting(putting(value));
+    }
+
+    slowResult.complete(1);
+
+    assertThat(bulk.get().get("key")[0]).isLessThan((byte) 100);
+  }
+
+  @Test
+  void functionOfAnUpdateHasItsCallersContextInAnyThread() {
+    start(builder -> builder);
+    ConditionalBucket<String, Boolean> flags =
+        node.conditionalBucket("flags", String.class, Boolean.class);
+
+    Boolean hasDeadline =
+        Deadline.after(Duration.ofMinutes(1))
+            .call(() -> flags.updateAsync("key", _ -> Deadline.current() != null).join());
+
+    assertThat(hasDeadline).isTrue();
   }
 }

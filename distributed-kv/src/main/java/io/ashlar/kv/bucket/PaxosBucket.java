@@ -103,7 +103,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     long millis = TimeToLive.millisOf(checked(duration));
     long startNanos = access.runtime.settings.ticker().getAsLong();
     try (CompoundCall call = access.runtime.beginCompound()) {
-      Cell found = access.runtime.call(call.step(access.read(encoded, MAJORITY))).whole();
+      Cell found = access.runtime.read(() -> call.step(access.read(encoded, MAJORITY))).whole();
       for (int attempts = 0; !found.isTombstone(); attempts++) {
         V value = valueOf(found);
         requireTimeLeft(startNanos, attempts);

@@ -58,7 +58,7 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public @Nullable V get(K key) {
-    return valueOf(access.runtime.call(reading(key)));
+    return valueOf(access.runtime.read(() -> reading(key)));
   }
 
   @Override

@@ -51,7 +51,7 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public Versions<V> get(K key) {
     byte[] encoded = access.key(key);
-    return versions(encoded, access.runtime.call(access.read(encoded, readQuorum)).cell());
+    return versions(encoded, access.runtime.read(() -> access.read(encoded, readQuorum)).cell());
   }
 
   @Override
@@ -125,7 +125,7 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   public V merge(K key, Function<? super List<V>, ? extends V> merger) {
     byte[] encoded = access.key(key);
     try (CompoundCall call = access.runtime.beginCompound()) {
-      Cell cell = access.runtime.call(call.step(access.read(encoded, readQuorum))).cell();
+      Cell cell = access.runtime.read(() -> call.step(access.read(encoded, readQuorum))).cell();
       Versions<V> current = versions(encoded, cell);
       V merged = merger.apply(current.values());
       SiblingWrite write = writing(key, access.value(merged), current.context());

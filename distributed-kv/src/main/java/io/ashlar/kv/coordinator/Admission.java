@@ -30,7 +30,11 @@ public final class Admission {
   private final AtomicInteger compoundCalls = new AtomicInteger();
 
   @GuardedBy("this")
-  private final SequencedSet<Turn> queue = new LinkedHashSet<>();
+  private final SequencedSet<Turn> newCalls = new LinkedHashSet<>();
+
+  /** These come first, or else a bulk call would wait for the whole queue once for each key. */
+  @GuardedBy("this")
+  private final SequencedSet<Turn> laterSteps = new LinkedHashSet<>();
 
   /** Whether the queue has calls. Written under the lock. */
   private volatile boolean hasWaiting;
@@ -85,10 +89,10 @@ public final class Admission {
    *
    * @param tryAcquire tries to acquire the call's share, which has the given number of bytes
    */
-  Turn enqueue(long bytes, BooleanSupplier tryAcquire) {
+  Turn enqueue(long bytes, boolean isLaterStep, BooleanSupplier tryAcquire) {
     Turn turn = new Turn(bytes, tryAcquire);
     synchronized (this) {
-      queue.add(turn);
+      (isLaterStep ? laterSteps : newCalls).add(turn);
       hasWaiting = true;
     }
     admitWaiting();
@@ -102,19 +106,20 @@ public final class Admission {
   }
 
   private synchronized @Nullable Turn admitOldest() {
+    SequencedSet<Turn> queue = laterSteps.isEmpty() ? newCalls : laterSteps;
     if (queue.isEmpty()
         || calls.inFlight() >= calls.limit()
         || !queue.getFirst().tryAcquire.getAsBoolean()) {
       return null;
     }
     Turn oldest = queue.removeFirst();
-    hasWaiting = !queue.isEmpty();
+    hasWaiting = !newCalls.isEmpty() || !laterSteps.isEmpty();
     return oldest;
   }
 
   private synchronized boolean tryRemove(Turn turn) {
-    boolean wasWaiting = queue.remove(turn);
-    hasWaiting = !queue.isEmpty();
+    boolean wasWaiting = newCalls.remove(turn) || laterSteps.remove(turn);
+    hasWaiting = !newCalls.isEmpty() || !laterSteps.isEmpty();
     return wasWaiting;
   }
 

@@ -6,6 +6,7 @@ package io.ashlar.kv.coordinator;
  */
 public final class CompoundCall implements AutoCloseable {
   private final Admission admission;
+  private volatile boolean hasSteps;
 
   public CompoundCall(Admission admission) {
     this.admission = admission;
@@ -15,6 +16,8 @@ public final class CompoundCall implements AutoCloseable {
   /** Marks an operation as a step of this call, and returns it. */
   public <T extends Operation<?>> T step(T operation) {
     operation.continuesCall = true;
+    operation.hasHadTurn = hasSteps;
+    hasSteps = true;
     return operation;
   }
 

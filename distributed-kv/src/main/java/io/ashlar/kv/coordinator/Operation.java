@@ -56,6 +56,15 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Whether this is a step of a {@link CompoundCall}. */
   boolean continuesCall;
 
+  /** Whether an earlier step of its {@link CompoundCall} has waited for that call's turn. */
+  boolean hasHadTurn;
+
+  /** The memory that a response would have needed in all, if this failed for lack of it. */
+  private long neededBytes;
+
+  /** The part of the reserved memory that waits for a response. */
+  private long spareBytes;
+
   /** Null if this operation has a caller of its own. */
   @Nullable Sharers sharedBy;
 
@@ -119,16 +128,27 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     this.delivery = delivery;
     startNanos = start;
     deadlineNanos = deadline;
-    reservedBytes = (long) OVERHEAD_BYTES + size();
+    reservedBytes = OVERHEAD_BYTES + spareBytes + size();
     Admission admission = coordinator.admission;
-    return delivery != Delivery.CALLBACK && admission.hasWaiting()
+    return delivery != Delivery.CALLBACK && !hasHadTurn && admission.hasWaiting()
         ? admission.outOfTurn()
         : tryAcquire(reservedBytes);
   }
 
+  /** Returns whether this has failed only because its response did not fit into the memory. */
+  public final boolean lackedMemory() {
+    return neededBytes > 0;
+  }
+
+  /** Makes this call acquire in advance the memory that an earlier attempt has lacked. */
+  public final void repeat(Operation<?> earlier) {
+    spareBytes = Math.max(0, earlier.neededBytes - OVERHEAD_BYTES - size());
+  }
+
   /** Queues a blocking call that {@link #admit} has rejected. */
   public final Admission.Turn enqueue() {
-    return coordinator.admission.enqueue(reservedBytes, () -> tryAcquire(reservedBytes) == null);
+    return coordinator.admission.enqueue(
+        reservedBytes, hasHadTurn, () -> tryAcquire(reservedBytes) == null);
   }
 
   @Nullable OverloadedException tryAcquire(long bytes) {
@@ -151,10 +171,14 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   final boolean tryReserve(int bytes) {
     if (bytes < OVERHEAD_BYTES) {
       return true;
+    } else if (bytes <= spareBytes) {
+      spareBytes -= bytes;
+      return true;
     }
     long held = reservedBytes + (sharedBy == null ? 0 : sharedBy.reservedBytes());
     OverloadedException rejection = coordinator.admission.tryGrow(held, bytes);
     if (rejection != null) {
+      neededBytes = reservedBytes - spareBytes + bytes;
       fail(rejection);
       return false;
     }

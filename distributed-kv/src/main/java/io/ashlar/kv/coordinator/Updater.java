@@ -1,6 +1,8 @@
 package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.version.Cell;
+import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.call.CarriedContext;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,12 +29,14 @@ public final class Updater {
   }
 
   /**
-   * Returns an update under the current thread's deadline. Called by any thread.
+   * Returns an update under the current thread's deadline. Called by any thread, whose context the
+   * function has wherever it runs.
    *
    * @param function maps a live cell or a tombstone to a new cell without a tag
    */
   public Update newUpdate(byte[] encodedKey, UnaryOperator<Cell> function) {
-    return new Update(this, encodedKey, function);
+    CarriedContext caller = new CarriedContext(CallContext.current());
+    return new Update(this, encodedKey, cell -> caller.call(() -> function.apply(cell)));
   }
 
   /** Returns the queue of a key, which is created if the key has no updates. */

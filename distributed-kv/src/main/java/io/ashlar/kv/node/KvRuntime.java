@@ -184,18 +184,46 @@ public final class KvRuntime {
 
   /** Carries out a call and waits for it. */
   public <T extends @Nullable Object> T call(Operation<T> operation) {
+    return call(operation, /* repetitions= */ null);
+  }
+
+  /**
+   * Carries out a read and waits for it. The size of its response is not known in advance. If that
+   * does not fit, the read waits for its turn again, now with the memory that it needs.
+   */
+  public <T> T read(Supplier<? extends Operation<T>> factory) {
+    return call(factory.get(), factory);
+  }
+
+  private <T extends @Nullable Object> T call(
+      Operation<T> first, @Nullable Supplier<? extends Operation<T>> repetitions) {
     requireMayBlock();
     KvStats stats = engine.coordinator.stats;
     boolean isTimed = stats.hasTimers();
+    Delivery delivery = isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED;
     long start = settings.nanos();
     // Read only once, because it shrinks when the startup ends. The wait must outlast the call.
     long left = timeLeftNanos(start, timeoutNanos);
-    submit(operation, start, left, isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED);
+    submit(first, start, left, delivery);
     try {
-      return await(operation.future, left, operation.kind());
+      for (Operation<T> attempt = first; ; ) {
+        try {
+          return await(attempt.future, left, attempt.kind());
+        } catch (OverloadedException e) {
+          if (repetitions == null
+              || !attempt.lackedMemory()
+              || settings.nanos() - start > left / 2) {
+            throw e;
+          }
+          Operation<T> next = repetitions.get();
+          next.repeat(attempt);
+          submit(next, start, left, delivery);
+          attempt = next;
+        }
+      }
     } finally {
       if (isTimed) {
-        stats.time(operation.kind(), settings.nanos() - start);
+        stats.time(first.kind(), settings.nanos() - start);
       }
     }
   }
