@@ -46,7 +46,10 @@ class WeakenedShopTest {
             "reflected XSS",
             "stored XSS"),
         mutant(
-            "platform/Security", ".csrf(withDefaults())", ".csrf(csrf -> csrf.disable())", "CSRF"),
+            "platform/Security",
+            "csrf.ignoringRequestMatchers(Security::isOwnLoginOrLogout)",
+            "csrf.disable()",
+            "CSRF"),
         mutant("platform/Security", "frames.deny()", "frames.disable()", "clickjacking"),
         mutant(
             "platform/Security",
