@@ -32,7 +32,7 @@ final class FormatDetection {
 
   private static final Pattern ARC_NAME = Pattern.compile("(?i)\\.(arc|lis)$");
   private static final Pattern WORDS_NAME =
-      Pattern.compile("(?i)(trace(?!\\.\\w+$)|\\.(trc|ints|longs)$)");
+      Pattern.compile("(?i)(trace(?!\\.\\w+$|.*\\.(csv|tsv|txt)$)|\\.(trc|ints|longs)$)");
 
   private FormatDetection() {}
 
