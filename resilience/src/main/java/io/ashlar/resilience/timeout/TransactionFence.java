@@ -121,10 +121,10 @@ final class TransactionFence {
         return false;
       } else if (HAS_JDBC && JdbcFence.canReplace(holder)) {
         return JdbcFence.isInTransaction(holder);
+      } else if (HAS_JPA && JpaFence.canReplace(holder)) {
+        return JpaFence.isInTransaction(holder);
       }
-      return HAS_JPA && JpaFence.canReplace(holder)
-          ? JpaFence.isInTransaction(holder)
-          : holder instanceof ResourceHolder;
+      return holder instanceof ResourceHolder;
     }
 
     private static Fence fenceFor(Object holder, String limiter) {
