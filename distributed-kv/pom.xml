@@ -73,6 +73,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Caches values near the application in one example. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

@@ -1,4 +1,4 @@
-package io.ashlar.contracts;
+package io.ashlar.kv.examples;
 
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
