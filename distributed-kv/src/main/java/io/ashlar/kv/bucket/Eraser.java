@@ -54,7 +54,8 @@ public final class Eraser {
   void clear(int readQuorum, int writeQuorum) {
     try (CompoundCall call = runtime.beginCompound()) {
       for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-        Scanner.Cells page = scanner.next(call, cursor.get(), readQuorum, Scanner.BULK_ENTRIES, ScanOptions.KEYS);
+        Scanner.Cells page =
+            scanner.next(call, cursor.get(), readQuorum, Scanner.BULK_ENTRIES, ScanOptions.KEYS);
         // A deletion that has seen no sibling replaces an unreadable cell.
         for (byte[] key : page.unreadable()) {
           page.cells().add(Map.entry(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));
