@@ -39,7 +39,7 @@ public final class BackgroundTasks implements Executor {
 
   private record Task(Runnable body, @Nullable ClassLoader classLoader) {}
 
-  /** Has tasks only while all workers are busy. */
+  /** The waiting tasks. It is empty unless all workers are busy. */
   @GuardedBy("this")
   private final Queue<Task> queue = new ArrayDeque<>(0);
 

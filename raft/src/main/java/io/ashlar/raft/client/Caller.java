@@ -46,7 +46,7 @@ public final class Caller {
    */
   private static final long MAX_QUEUED_BYTES = 64L << 20;
 
-  /** Has a value while its thread submits the requests of a blocking call. */
+  /** Set while its thread submits the requests of a blocking call. */
   private static final ThreadLocal<@Nullable Boolean> IS_AWAITED = new ThreadLocal<>();
 
   private static final long RETRY_DELAY_MILLIS = 20;

@@ -59,7 +59,7 @@ final class TransactionFence {
 
   /** Stands in for a resource of the caller's transaction. */
   private interface Fence {
-    /** Lets Spring unbind this fence. */
+    /** Disables this fence, so that Spring can unbind it. */
     default void lift() {}
   }
 

@@ -168,7 +168,7 @@ public abstract class ModuleArchitecture {
         .toList();
   }
 
-  /** Looks at names too, because the classes of other libraries are not imported. */
+  /** Compares names too, because the classes of other libraries are not imported. */
   private static boolean waitsForAFuture(JavaClass owner, String method) {
     return owner.getSimpleName().equals("LettuceFutures")
         || ((method.equals("get") || method.equals("join"))

@@ -118,7 +118,7 @@ final class Visit {
   /**
    * Checks a form that logs in or out. A login in another tab makes its hash obsolete, so it is
    * enough that the browser vouches for the form's origin, in a header that no page can set. Other
-   * forms need the hash, because they must not act for whoever has logged in since.
+   * forms need the hash, because they must not act for a user who has logged in since.
    */
   void checkOrigin() {
     if (!header("Sec-Fetch-Site").equals("same-origin")) {
