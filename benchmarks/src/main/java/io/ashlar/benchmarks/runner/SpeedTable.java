@@ -34,6 +34,7 @@ final class SpeedTable {
   private static String ratiosOf(Row row, List<Comparison> results) {
     return row.references().stream()
         .map(reference -> ratioOf(resultOf(row, reference, results)))
+        .map(ratio -> ratio.replaceFirst(", (.*)", " ($1)"))
         .collect(joining("; "));
   }
 

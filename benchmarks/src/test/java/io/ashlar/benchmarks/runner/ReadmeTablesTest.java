@@ -59,10 +59,10 @@ class ReadmeTablesTest {
   @Test
   void frontPageShowsTheRatiosOfSeveralResultsWhetherTheyAreWinsOrLosses() {
     List<Comparison> results =
-        List.of(result("kv/mixed", "", "Peer", 300), result("kv/get", "", "Peer", 50));
+        List.of(result("kv/mixed", "", "Peer", 105), result("kv/get", "", "Peer", 50));
 
     assertThat(SpeedTable.fillInRatios(page("| calls | Peer |<!--kv/mixed,kv/get-->"), results))
-        .isEqualTo(page("| calls | Peer | 3.0×; 0.50× |<!--kv/mixed,kv/get-->"));
+        .isEqualTo(page("| calls | Peer | 1.1× (inconclusive); 0.50× |<!--kv/mixed,kv/get-->"));
   }
 
   @Test
