@@ -24,10 +24,11 @@ import java.util.TreeSet;
 
 /**
  * One process of the rolling upgrade. It receives orders through rpc, and stores them in both a
- * Raft group and a key-value store. It responds to each command with "ok", and ends at the first
- * failure.
+ * Raft group and a key-value store. It responds to each command with one word, and ends at the
+ * first failure.
  */
-public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode ranks, Ranking ranking) {
+public record UpgradeNode(
+    RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode ranks, Ranking ranking) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String DOCUMENT = "x".repeat(1_000);
 
@@ -43,7 +44,8 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
 
   /** Keeps the numbers of the orders in a sorted set, and saves it with a typed snapshot. */
   public static final class Ranking extends TypedStateMachine<Integer, Integer> {
-    static final CommandTypes<Integer, Integer> TYPES = CommandTypes.of(Integer.class, Integer.class);
+    static final CommandTypes<Integer, Integer> TYPES =
+        CommandTypes.of(Integer.class, Integer.class);
 
     public record State(Set<Integer> numbers) {}
 
@@ -80,7 +82,11 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
     try (Peers peers = Peers.open(cluster);
         RaftNode raft = RaftNode.builder(peers).stateMachine(state).timeout(TIMEOUT).build();
         RaftNode ranks =
-            RaftNode.builder(peers).group("ranking").stateMachine(ranking).timeout(TIMEOUT).build();
+            RaftNode.builder(peers)
+                .group("ranking")
+                .stateMachine(ranking)
+                .timeout(TIMEOUT)
+                .build();
         ReplicatedMap map = ReplicatedMap.of(raft.client());
         KvNode kv = KvNode.builder(peers).timeout(TIMEOUT).build()) {
       new UpgradeNode(raft, map, kv, ranks, ranking).serve(Integer.parseInt(arguments[3]));
@@ -92,15 +98,18 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
             RpcServer.builder().port(port).service(Orders.class, this::store).build();
         Scanner commands = new Scanner(System.in)) {
       while (commands.hasNext()) {
+        String response = "ok";
         switch (commands.next()) {
           case "await" -> awaitReadable();
           case "write" -> place(Order.of(commands.nextInt()), commands.nextInt());
           case "verify" -> verify(commands.nextInt());
           case "restored" -> check(ranking.isRestored, "No snapshot has arrived");
           case "demands-expiry" -> verifyThatSessionsNeedAnExpiry();
+          case "lift" -> response = tryToLift(commands.next()) ? "lifted" : "refused";
+          case "needs-no-expiry" -> verifyThatNoExpiryIsNeeded(commands.next());
           default -> throw new IllegalArgumentException("The command is unknown");
         }
-        System.out.println("ok");
+        System.out.println(response);
       }
     }
   }
@@ -177,6 +186,35 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
     } catch (KvException rejected) {
       check(rejected.getMessage().contains("time to live"), rejected.toString());
     }
+  }
+
+  /** A leader of the previous build ignores the request. That build may also lack the method. */
+  private boolean tryToLift(String name) {
+    BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(Duration.ofDays(1));
+    kv.bucket(name, Integer.class, String.class, options).put(1, "expires");
+    try {
+      return (Boolean) KvNode.class.getMethod("liftTimeToLive", String.class).invoke(kv, name);
+    } catch (ReflectiveOperationException e) {
+      check(String.valueOf(e.getCause()).contains("upgrade Ashlar"), e + ": " + e.getCause());
+      return false;
+    }
+  }
+
+  private void verifyThatNoExpiryIsNeeded(String name) throws InterruptedException {
+    Bucket<Integer, String> bucket = kv.bucket(name, Integer.class, String.class);
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    while (true) {
+      try {
+        bucket.put(2, "never expires");
+        break;
+      } catch (KvException notYetKnown) {
+        check(Instant.now().isBefore(deadline), notYetKnown.toString());
+        Thread.sleep(20);
+      }
+    }
+    check("expires".equals(bucket.get(1)), "Lifting the time to live has lost a value");
+    check(bucket.expiresAt(1).isPresent(), "Lifting the time to live has changed an expiry");
+    check(bucket.expiresAt(2).isEmpty(), "A value expires although it was put without an expiry");
   }
 
   private Bucket<Integer, String> sessions() {
