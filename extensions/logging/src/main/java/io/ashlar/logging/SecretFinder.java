@@ -68,13 +68,16 @@ final class SecretFinder {
   }
 
   private void search(Object value) {
+    if (value instanceof Record record) {
+      searchRecord(record); // It prints its fields even if it is also a container.
+    }
     switch (value) {
       case Map<?, ?> map -> map.forEach(this::searchField);
       case Collection<?> elements -> elements.forEach(this::enqueue);
       case Object[] elements -> Arrays.asList(elements).forEach(this::enqueue);
       case Optional<?> optional -> enqueue(optional.orElse(null));
       case Map.Entry<?, ?> entry -> searchField(entry.getKey(), entry.getValue());
-      default -> searchRecord((Record) value);
+      default -> {}
     }
   }
 

@@ -52,6 +52,23 @@ class JsonLineEncoderTest {
   }
 
   @Test
+  void recordThatIsAnEntryIsAlsoMaskedByItsFields() {
+    record Login(String getKey, String getValue, String password)
+        implements Map.Entry<String, String> {
+      @Override
+      public String setValue(String value) {
+        throw new UnsupportedOperationException();
+      }
+    }
+    Object[] arguments = {new Login("user", "ann", "hunter2")};
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger("a"), Level.INFO, "{}", null, arguments);
+
+    assertThat(Logs.JSON.readTree(encoder.encode(event)).get("message").asString())
+        .endsWith("ann, password=***]");
+  }
+
+  @Test
   void recordIsMaskedInItsOwnTextAndAmongTheArgumentsOfAMessage() {
     record Card(String iban, String token) {
       @Override
