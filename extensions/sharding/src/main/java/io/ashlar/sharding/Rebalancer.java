@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,13 +134,26 @@ public final class Rebalancer {
     for (String shard : cluster.map().shards()) {
       bucketsOf(shard, from, to).stream().skip(quotas.getOrDefault(shard, 0)).forEach(surplus::add);
     }
-    MoveReport report = MoveReport.NONE;
+    Map<String, BitSet> gains = new LinkedHashMap<>();
     for (String shard : shards) {
-      BitSet wanted = bucketsOf(shard, from, to);
-      while (wanted.cardinality() < requireNonNull(quotas.get(shard))) {
-        wanted.set(surplus.remove());
+      int missing = requireNonNull(quotas.get(shard)) - bucketsOf(shard, from, to).cardinality();
+      for (int i = 0; i < missing; i++) {
+        gains.computeIfAbsent(shard, _ -> new BitSet()).set(surplus.remove());
       }
-      report = report.plus(move(job, wanted, shard));
+    }
+    return moveAll(job, gains);
+  }
+
+  /** Moves buckets to several targets, but none if any of these moves would be rejected. */
+  private MoveReport moveAll(Job job, Map<String, BitSet> gains) throws SQLException {
+    // Each move begins with its own check, which is early enough only for the first one.
+    for (Map.Entry<String, BitSet> gain : gains.entrySet().stream().skip(1).toList()) {
+      new TargetShard(cluster, job.catalog(), gain.getKey())
+          .check(cluster.map().ownersOf(gain.getValue()), job.schema());
+    }
+    MoveReport report = MoveReport.NONE;
+    for (Map.Entry<String, BitSet> gain : gains.entrySet()) {
+      report = report.plus(move(job, gain.getValue(), gain.getKey()));
     }
     return report;
   }

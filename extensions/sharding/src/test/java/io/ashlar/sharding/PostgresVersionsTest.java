@@ -116,6 +116,33 @@ class PostgresVersionsTest {
     }
   }
 
+  /** Only the second source has the version that cannot publish this table. */
+  @Test
+  void refusalOfALaterSourceComesBeforeTheFirstMove() throws SQLException {
+    String schema = withGeneratedColumn("stored, primary key (id, tax))");
+    Path binaries = MarkdownSnippets.moduleDirectory().resolve("target/postgres17.jar");
+    try (PostgresServer old = PostgresServer.startVersion(binaries, "wal_level=logical")) {
+      pools =
+          List.of(
+              databases.pool(old.createDatabase()),
+              pools.getFirst(),
+              pools.getLast(),
+              databases.create());
+      try (ShardedDatabase sources = builder(pools.subList(0, 2)).build()) {
+        sources.migrate(shard -> update(shard, schema));
+      }
+      update(pools.get(2), schema);
+      update(pools.get(3), schema);
+      shop = builder(pools).build();
+      String before = shop.describe();
+
+      assertThatThrownBy(Databases.rebalancer(shop, pools).build()::rebalance)
+          .hasMessageContaining("contains a generated column");
+
+      assertThat(shop.describe()).isEqualTo(before);
+    }
+  }
+
   @Test
   void namesOfNotNullConstraintsDoNotMatter() throws SQLException {
     start(
