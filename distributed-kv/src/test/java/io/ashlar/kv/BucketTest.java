@@ -303,7 +303,7 @@ class BucketTest {
 
   record Bounded(List<? extends Set<String>> tags) {}
 
-  /** Both types were once accepted, although equal keys could have different bytes. */
+  /** With these types, equal keys could have different bytes. */
   @Test
   void keysThatCanHideASetAreRejected() {
     assertThatIllegalArgumentException()
@@ -314,7 +314,7 @@ class BucketTest {
         .withMessageContaining("contains a Set");
   }
 
-  /** With a codec like Jackson's, a new component in a key once made all keys look absent. */
+  /** With a codec like Jackson's, a new component in a key would make all keys look absent. */
   @Test
   void structuredKeyNeedsACodecThatDescribesIt() {
     DataType<Named> records = DataType.of(Named.class).with(new UndescribedCodec());

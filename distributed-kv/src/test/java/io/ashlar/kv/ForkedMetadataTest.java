@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * In these tests, the cluster continues from the outdated topology of node c. It may then give the
- * id of the bucket "orders" to another bucket, which once received the orders.
+ * id of the bucket "orders" to another bucket, which must not receive the orders.
  */
 @Tag("long")
 class ForkedMetadataTest {

@@ -327,7 +327,7 @@ class OperationsTest {
     }
   }
 
-  /** A cluster with fewer nodes than replicas once turned a synced bucket into a buffered one. */
+  /** A synced bucket stays synced, even in a cluster with fewer nodes than replicas. */
   @Test
   void restoreKeepsTheStorageOfABucket() {
     BucketOptions synced = BucketOptions.ofDefaults().withStorage(BucketStorage.SYNC);
@@ -345,7 +345,9 @@ class OperationsTest {
     }
   }
 
-  /** A node that had missed the creation of a bucket once reported an empty backup as a success. */
+  /**
+   * A node that has missed the creation of a bucket must not report an empty backup as a success.
+   */
   @Test
   @Tag("long")
   void outdatedNodeNeitherBacksUpNorDropsNorRestores() {
@@ -375,7 +377,7 @@ class OperationsTest {
     }
   }
 
-  /** Replicas that were cut off once acknowledged writes after the drop had returned. */
+  /** Replicas that are cut off could still acknowledge writes after the drop has returned. */
   @Test
   @Tag("long")
   void dropReportsAPartitionWhoseMajorityHasMissedIt() {

@@ -36,7 +36,6 @@ class PlannedStopTest {
     }
   }
 
-  /** The writes that the node was proposing once waited out their timeout. */
   @Test
   void slowWritesOfAllNodesFinishAlthoughTheirProposerCloses() {
     simulate(names -> {

@@ -29,9 +29,7 @@ class ScriptedFaultsTest {
     Scripts.run(BucketStorage.SYNC, Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing);
   }
 
-  /**
-   * The node keeps sending heartbeats, so coordinators once kept choosing it to create siblings.
-   */
+  /** The node keeps sending heartbeats, so those alone do not show that it is unfit. */
   @Test
   void siblingWritesAvoidAReplicaWhoseDiskHangs() {
     Scripts.run(
@@ -295,7 +293,7 @@ class ScriptedFaultsTest {
     }
   }
 
-  /** The new replica once finished its pulls against the empty node, and adopted the old floors. */
+  /** The new replica must not finish its pulls against the empty node, and adopt the old floors. */
   @Test
   void lostDiskDuringAJoinLosesNoKey() {
     IntStream.range(0, Tier.select(1, Scripts.DISK_LOSS_VARIANTS, Scripts.DISK_LOSS_VARIANTS))

@@ -83,7 +83,6 @@ class SharedUpdatesTest {
       return Internals.runtimeOf(node).coordinator().admission.inFlight();
     }
 
-    /** These 500 updates once ran their function 44,754 times. */
     @Test
     void burstRunsEachFunctionOnceAndInOrder() {
       start(UnaryOperator.identity());
@@ -199,7 +198,7 @@ class SharedUpdatesTest {
       eventually(() -> assertThat(runtime.budget.used()).isEqualTo(runtime.budget.stored()));
     }
 
-    /** All functions once ran before the write, by which time their first caller had expired. */
+    /** If all functions ran before the write, their first caller would have expired by then. */
     @Test
     void functionsThatTogetherOutlastTheirDeadlinesAreWrittenInParts() {
       AtomicLong skippedNanos = new AtomicLong();

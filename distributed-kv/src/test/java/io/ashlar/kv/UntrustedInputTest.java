@@ -54,7 +54,7 @@ public class UntrustedInputTest {
     return Context.parse(forge(carts.get("eve").context(), set));
   }
 
-  /** A counter just below the limit once became the counter of all keys, and stopped all nodes. */
+  /** A counter just below the limit must not become the counter of all keys. */
   @Test
   void forgedContextHarmsOnlyItsKey() {
     assertThatThrownBy(() -> carts.put("eve", "nuts", forged(1, (1L << 61) - 1)))

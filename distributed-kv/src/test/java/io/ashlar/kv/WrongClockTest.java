@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WrongClockTest {
   private static final Duration SESSION = Duration.ofMinutes(30);
 
-  /** A node without connections once trusted its own clock, and its tombstones spread to all. */
+  /** If a node without connections trusted its own clock, its tombstones would spread to all. */
   @Test
   void nodeThatStartsAloneWithAWrongClockExpiresNothing() {
     Scripts.run(
@@ -91,7 +91,7 @@ class WrongClockTest {
         });
   }
 
-  /** A reading that came after the check of the clock once stayed in all later timestamps. */
+  /** A reading that comes after the check of the clock must not stay in all later timestamps. */
   @Test
   void singleWrongReadingDoesNotHideLaterWrites() {
     Scripts.run(

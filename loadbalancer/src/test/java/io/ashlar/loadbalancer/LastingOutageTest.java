@@ -90,7 +90,7 @@ class LastingOutageTest {
     return builder.zone("here").random(() -> random).policy(Policies.roundRobin()).build();
   }
 
-  /** One expired time limit once counted for each of its calls, and opened every circuit. */
+  /** If an expired time limit counted for each of its calls, it would open every circuit. */
   @Test
   void oneLateRequestWithManyCallsCountsOnceForEachEndpoint() {
     Simulation simulation = Simulation.of(1);

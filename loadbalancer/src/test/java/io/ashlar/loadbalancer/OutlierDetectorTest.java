@@ -152,7 +152,6 @@ class OutlierDetectorTest {
     assertThat(send(balancer, 100, port -> 0)).containsOnly(20);
   }
 
-  /** The overloaded member was once ejected, and then nearly every call got a server error. */
   @Test
   void overloadedMemberIsNotEjectedInFavorOfOneThatReturnsOnlyServerErrors() {
     LoadBalancer balancer = builder(2, 0).build();

@@ -65,7 +65,7 @@ class ClosingTest {
     }
   }
 
-  /** A member once kept accepting its own calls, and gave the last ones an unknown outcome. */
+  /** If a member kept accepting its own calls, the last ones would have an unknown outcome. */
   @ParameterizedTest
   @ValueSource(strings = {"leader", "follower", "client"})
   void closeFinishesSubmittedCommandsAndRejectsLaterOnes(String subject) {

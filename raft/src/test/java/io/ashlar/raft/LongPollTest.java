@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member holds a poll for two seconds, and the public query once failed after that time. */
+/** A member holds a poll for two seconds, but the public query must outlast that time. */
 class LongPollTest {
   private static final byte[] QUERY = {1};
 

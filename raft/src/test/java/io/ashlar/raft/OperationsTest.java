@@ -336,7 +336,7 @@ class OperationsTest {
         .containsOnly(VALUE);
   }
 
-  /** The waiting call once added the member again, a moment after its removal. */
+  /** Otherwise the waiting call would add the member again, a moment after its removal. */
   @Test
   void removeCancelsAnAdditionThatStillWaits() {
     VirtualGroup group = new VirtualGroup();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** A server that threw on every call was always idle, and once got nearly all calls. */
+/** A server that throws on every call is always idle, but must not attract the calls. */
 @Timeout(60)
 class ErrorRepliesTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.ashlar.rpc");

@@ -302,7 +302,7 @@ class StreamTest {
         .hasMessageContainingAll("OUT_OF_RANGE", "maxMessageBytes");
   }
 
-  /** The handler's success once raced with the abort, and sometimes reached the caller. */
+  /** The handler's success races with the abort, and must never reach the caller. */
   @Test
   void rejectedMessageFailsTheCallEvenIfTheHandlerIgnoresIt() {
     CompletableFuture<String> outcome = new CompletableFuture<>();

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * One of two servers stops for 20 seconds, and the other one sheds what it cannot carry. The client
- * once ejected that survivor for its rejections, and then had no server left to call.
+ * must not eject that survivor for its rejections, because it has no other server.
  */
 class SurvivorTest {
   /** Each server can serve 50 calls a second. */

@@ -142,7 +142,7 @@ final class AvailabilityEpisodes {
     stage.write(CLIENT, keys, Change.PUT);
   }
 
-  /** A proposer once failed its whole batch because of one value that did not fit. */
+  /** One value that does not fit must not fail the whole batch of its proposer. */
   private static void deleteAmongRejectedPuts(Stage stage) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < 10; i++) {

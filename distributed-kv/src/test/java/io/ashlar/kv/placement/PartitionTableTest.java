@@ -224,7 +224,6 @@ class PartitionTableTest {
         .orElseThrow();
   }
 
-  /** The new host once took its replicas from any zone, and left two replicas in another one. */
   @Test
   void thirdZoneSeparatesTheReplicasOfEveryPartition() {
     List<Host> hosts = new ArrayList<>();

@@ -86,7 +86,7 @@ class LoggingExampleTest {
     assertThat(folder).isDirectoryContaining("glob:**.0");
   }
 
-  /** A cleanup at the start once raced with that of the first rotation, and deleted today's log. */
+  /** A cleanup at the start must not race with the first rotation, and delete today's log. */
   @Test
   void restartWithAFullFileKeepsItsLines() throws Exception {
     Files.writeString(folder.resolve("orders.json"), "{}\n".repeat(5_000));

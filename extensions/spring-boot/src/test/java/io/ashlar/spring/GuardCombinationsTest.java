@@ -111,7 +111,7 @@ class GuardCombinationsTest {
         });
   }
 
-  /** The breaker was once inside the deadline, where its expiry is a caller that gave up. */
+  /** Inside the deadline, a breaker would take its expiry for a caller that gave up. */
   @Test
   void hangingMethodOpensTheCircuitIfTheDeadlineEndsIt() {
     retrying(GuardedTest.Stock.class)

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PollsTest {
-  /** Encoding one large value for 20,000 watches once stalled all commands for 23 seconds. */
+  /** Encoding one large value for each of 20,000 watches would stall all commands. */
   @Test
   void oneChangeThatWakesManyWatchesEncodesOnlyAFewResults() {
     AtomicBoolean hasChanged = new AtomicBoolean();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The counter of the README once filled the heap of all members, and then none could restart. */
+/** The counter of the README must not fill the heap of its members. */
 @Tag("long")
 @ExtendWith(ChildOutputOnFailure.class)
 class CounterHeapTest {

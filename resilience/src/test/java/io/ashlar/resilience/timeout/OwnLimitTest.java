@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A client that inherits a limit as its deadline may notice the expiry first, and then reports that
- * its caller gave up. A cache once believed that, and let all waiters load one after the other.
+ * its caller gave up. If a cache believed that, all its waiters would load one after the other.
  */
 class OwnLimitTest {
   private static final Duration LIMIT = Duration.ofHours(1);

@@ -31,8 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Servers, weights and clients keep changing, a third of the callers give up, and one server is
- * frozen. Each call once left its probes of that server on the heap, and each new weight a
- * connection.
+ * frozen. No call may leave its probes of that server on the heap, and no new weight a connection.
  */
 @Tag("long")
 @Tag("generated")

@@ -44,7 +44,7 @@ class CommitCostTest {
     return store.stats().pagesRead() - before;
   }
 
-  /** Each split once decoded all separators of its parent, which took 16 KB for each insert. */
+  /** A split must not decode all separators of its parent. */
   @Test
   void randomInsertAllocatesLittleMoreThanItsPages(@TempDir Path directory) {
     BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
@@ -87,7 +87,7 @@ class CommitCostTest {
     }
   }
 
-  /** Only a single overwrite was once spliced. Other commits decoded each entry of their leaves. */
+  /** A commit splices its changes into a leaf, instead of decoding each entry. */
   @Test
   void smallCommitAllocatesLittleMoreThanItsLeaf(@TempDir Path directory) {
     BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
@@ -111,7 +111,7 @@ class CommitCostTest {
     }
   }
 
-  /** Validation once loaded every scanned leaf again, while all other writers waited. */
+  /** All other writers wait during a validation, so it must not load every scanned leaf again. */
   @ParameterizedTest
   @ValueSource(ints = {1_000, 10_000})
   void validationSkipsTheUnchangedPartsOfAScan(int entries) {
@@ -159,7 +159,7 @@ class CommitCostTest {
     });
   }
 
-  /** Each cursor once passed all entries that its transaction had already deleted. */
+  /** A cursor must not pass all entries that its transaction has already deleted. */
   @ParameterizedTest
   @ValueSource(ints = {500, 5_000})
   void takingEntriesFromBothEndsInOneTransactionIsLinear(int entries) {

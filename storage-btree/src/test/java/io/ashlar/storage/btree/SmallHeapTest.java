@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Default options in a small container. The pages once took 64 MiB of any heap. */
+/** Default options in a small container, whose heap the pages must not fill. */
 @Tag("long")
 class SmallHeapTest {
   @TempDir Path directory;

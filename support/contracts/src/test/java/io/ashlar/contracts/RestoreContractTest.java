@@ -194,7 +194,9 @@ class RestoreContractTest {
     }
   }
 
-  /** Given an application's home instead of its data directory, a restore once deleted its logs. */
+  /**
+   * Given an application's home instead of its data directory, a restore must not delete its logs.
+   */
   @ParameterizedTest
   @CsvSource({
     "LSM, 20270101.log",
@@ -217,7 +219,7 @@ class RestoreContractTest {
     assertIsRejected(store, "/home", "/home/" + name.split("/", 2)[0]);
   }
 
-  /** A store does not open beside such a file, and the restore that followed once deleted it. */
+  /** A store does not open beside such a file, and the restore that follows must not delete it. */
   @ParameterizedTest
   @CsvSource({
     "LSM, /store/20270101.log",

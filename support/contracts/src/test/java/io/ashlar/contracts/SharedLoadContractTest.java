@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A handler's cache loader calls a second service on behalf of whichever caller came first. When
- * that caller gave up, all others once failed with it.
+ * that caller gives up, the others must not fail with it.
  */
 @Timeout(120)
 @Tag("long")

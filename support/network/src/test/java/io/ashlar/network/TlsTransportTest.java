@@ -142,7 +142,7 @@ class TlsTransportTest extends TransportContractTest {
     assertThat(seenByServer.get().getName()).isEqualTo("CN=client");
   }
 
-  /** A hundred handshakes a second once took the whole event loop of a Raft leader. */
+  /** Otherwise a hundred handshakes a second could take the whole event loop of a Raft leader. */
   @Test
   void slowHandshakeNeitherBlocksTheEventLoopNorLosesTheBytesBehindIt() throws Exception {
     Semaphore verdict = new Semaphore(0);

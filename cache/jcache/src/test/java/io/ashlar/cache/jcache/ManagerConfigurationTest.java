@@ -106,7 +106,7 @@ class ManagerConfigurationTest {
         .hasMessageStartingWith("cannot read the cache configuration " + uri);
   }
 
-  /** Each read once restarted the limit, so a popular entry never expired. */
+  /** Otherwise a popular entry would never expire. */
   @Test
   void readsUnderAnAccessPolicyDoNotExtendExpireAfterWrite() throws IOException {
     try (CacheManager manager =

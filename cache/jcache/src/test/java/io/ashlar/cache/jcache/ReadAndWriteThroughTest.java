@@ -122,7 +122,7 @@ class ReadAndWriteThroughTest {
     assertThat(cache.get("c")).isEqualTo("new");
   }
 
-  /** The writer's read loads the value, which once stayed cached after its deletion. */
+  /** The writer's read loads the value, which must not stay cached after its deletion. */
   @Test
   void removeDropsTheValueThatItsWriterHasLoaded() {
     Cache<String, Object> cache = manager.createCache("c", configuration);
@@ -134,7 +134,7 @@ class ReadAndWriteThroughTest {
     assertThat(cache.get("k")).isNull();
   }
 
-  /** Extending the lifetime once stored the value that the processor had seen at its start. */
+  /** Extending the lifetime must not store the value that the processor saw at its start. */
   @Test
   void accessOfAProcessorDoesNotUndoItsNestedChanges() {
     configuration.setExpiryPolicyFactory(AccessedExpiryPolicy.factoryOf(Duration.ONE_DAY));

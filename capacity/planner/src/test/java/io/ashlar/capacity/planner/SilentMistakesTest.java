@@ -158,7 +158,6 @@ class SilentMistakesTest {
         .hasMessageContaining("cannot grow itself");
   }
 
-  /** Days were once converted with a twelfth of a year, but billed with the model's month. */
   @Test
   void periodInDaysUsesTheMonthOfTheModel() {
     CapacityModel model =
@@ -171,7 +170,7 @@ class SilentMistakesTest {
     assertThat(model.forecast("visitors").get(2).median()).isBetween(1.8166, 1.8168); // 1.01^60
   }
 
-  /** With months of 720 hours, three salaries of 120,000 USD once added up to 355,068 USD. */
+  /** With months of 720 hours, three salaries of 120,000 USD would add up to 355,068 USD. */
   @Test
   void yearlyCostMustAddUpToTwelveBills() {
     assertThatThrownBy(() -> model("costs: {salary: 120000 USD/year}"))
@@ -180,7 +179,6 @@ class SilentMistakesTest {
         .hasToString("360,000 USD");
   }
 
-  /** The word once bypassed the checks of the sign. */
   @Test
   void wordPercentIsCheckedLikeItsSign() {
     String growing = "inputs: {a: {value: 1, growth: %s}}\nresults: {b: a}";
@@ -191,7 +189,7 @@ class SilentMistakesTest {
         .hasMessageContaining("the same period");
   }
 
-  /** Removing the prefix once left the unknown unit Bps. */
+  /** Removing the prefix would leave the unknown unit Bps. */
   @Test
   void resultInheritsMegabytesPerSecond() {
     assertThat(model("inputs: {disk: 200 MBps}", "results: {all: disk * 3}").value("all"))

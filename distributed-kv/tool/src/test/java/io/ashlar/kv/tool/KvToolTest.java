@@ -236,7 +236,6 @@ class KvToolTest {
     assertThat(output).contains(message);
   }
 
-  /** Incomplete requests once occupied all threads, so the liveness probe failed. */
   @Test
   void incompleteRequestsDoNotBlockTheProbes() throws Exception {
     int port = FreePorts.next();
@@ -258,7 +257,7 @@ class KvToolTest {
     }
   }
 
-  /** A deletion once succeeded without effect if the only reachable node had missed the bucket. */
+  /** The only reachable node may have missed the creation of the bucket. */
   @Test
   void deleteFailsIfNoLeaderConfirmsThatTheBucketIsAbsent() throws Exception {
     serve("self=a", "members=" + a + "," + b, "directory=none");
@@ -274,13 +273,13 @@ class KvToolTest {
     assertThat(output).contains("cannot tell whether the bucket unknown exists");
   }
 
-  /** The command once printed its help and exited with 0, without storing the value. */
+  /** Otherwise the command would print its help and exit with 0, without storing the value. */
   @Test
   void valueThatBeginsLikeTheHelpOptionIsAUsageError() {
     assertThat(client("put", "k", "-hello")).isEqualTo(2);
   }
 
-  /** The command once exited with 0 without storing the value, and for -V it printed nothing. */
+  /** Otherwise the command would exit with 0, without storing the value. */
   @Test
   void valueThatEqualsAStandardOptionIsAUsageError() {
     for (String value : List.of("-V", "--version", "-h", "--help")) {
@@ -290,7 +289,6 @@ class KvToolTest {
     assertThat(kv("put", "--help")).isZero();
   }
 
-  /** A get into a file on a full disk once exited with 0. */
   @Test
   void commandFailsIfItsOutputCannotBeWritten() throws IOException {
     serve("self=a", "members=" + a, "directory=none", "partitions=4");

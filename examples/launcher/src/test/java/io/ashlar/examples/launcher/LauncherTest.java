@@ -340,7 +340,7 @@ class LauncherTest {
     }
   }
 
-  /** Conda sets HOST, which once moved the microblog's ports off loopback. */
+  /** Conda sets HOST, which must not move the microblog's ports off loopback. */
   @Test
   void variablesWithoutThePrefixAreIgnored() {
     assertThat(Settings.ofEnvironment().text("PATH", "ignored")).isEqualTo("ignored");

@@ -291,7 +291,7 @@ class LoginTest {
         .contains("at most 200 characters");
   }
 
-  /** Both once took quadratic time: normalizing the accents, and converting to lower case. */
+  /** Normalizing the accents and converting to lower case both take quadratic time. */
   @Test
   @Tag("long")
   void overlongAddressIsTruncatedBeforeItIsProcessed() {

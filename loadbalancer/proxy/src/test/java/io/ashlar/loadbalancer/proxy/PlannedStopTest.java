@@ -87,7 +87,9 @@ class PlannedStopTest {
     stopped.join();
   }
 
-  /** The proxy once closed these connections at its first check, and clients do not retry that. */
+  /**
+   * Clients do not retry on a new connection, so the proxy must not close it at its first check.
+   */
   @Test
   void newConnectionMayStillBeginItsFirstRequest() throws IOException {
     try (Client client = new Client(proxy.address())) {

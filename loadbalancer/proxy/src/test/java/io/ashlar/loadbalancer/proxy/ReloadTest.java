@@ -139,10 +139,7 @@ class ReloadTest {
     }
   }
 
-  /**
-   * Such a reload once failed after it had changed the clusters, and left the old routes without
-   * any.
-   */
+  /** A reload that failed after changing the clusters would leave the old routes without any. */
   @Test
   void rateLimitCanBeRaisedByAnyFactor() throws IOException {
     try (ReverseProxy proxy = Proxies.start("rateLimit: 1/h\nroutes: [{respond: 200}]")) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each wait that timed out once kept 950 bytes until a watched key changed. */
+/** A wait that has timed out must not keep memory until a watched key changes. */
 @Tag("long")
 class AbandonedWaitsTest {
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class LocksTest {
-  /** Each revocation once visited every lock, which takes billions of steps at these sizes. */
+  /** Visiting every lock for each revocation would take billions of steps at these sizes. */
   @Test
   void endingALeaseTouchesOnlyItsOwnRequests() {
     Locks locks = new Locks();

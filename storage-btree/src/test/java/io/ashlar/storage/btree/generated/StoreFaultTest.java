@@ -128,7 +128,7 @@ class StoreFaultTest {
     return possible;
   }
 
-  /** The failed attempt once freed a spilled page twice, which made the store read-only. */
+  /** The failed attempt must not free a spilled page twice, which makes the store read-only. */
   @Test
   void storeContinuesAfterAnIoErrorInACommitThatExceedsTheMemory() {
     CrashFileSystem disk = CrashFileSystem.create();
@@ -404,7 +404,7 @@ class StoreFaultTest {
     }
   }
 
-  /** After a restart, the log once continued in 512 bytes, so that only a few deletions fitted. */
+  /** After a restart, the log needs enough room for more than a few deletions. */
   @Test
   void fullDiskCanBeFreedAfterARestartWithTheDefaultOptions() {
     Path directory = Stores.directory(withCapacity(8 << 20));

@@ -117,7 +117,7 @@ class StrategyTest {
     assertThat(tree.version().level(0)).hasSizeLessThan(SHAPE.runs());
   }
 
-  /** A thousand budgets are 16,000 flushes, each of which once remained as a file. */
+  /** A thousand budgets are 16,000 flushes, which must not each remain as a file. */
   @ParameterizedTest
   @Tag("long")
   @CsvSource({"1, false, 2.2", "-1, false, 2.2", "1, true, 8"})
@@ -137,7 +137,7 @@ class StrategyTest {
   }
 
   /**
-   * With files of a fixed size, this takes 13.8 writes. The files of an upper level were once
+   * With files of a fixed size, this takes 13.8 writes. The files of an upper level must not be
    * concatenated and split again without end.
    */
   @Test

@@ -170,9 +170,7 @@ class TlsPeersTest extends TcpPeersTest {
     }
   }
 
-  /**
-   * Loopback once overruled the list, so any application on a member's machine could remove a node.
-   */
+  /** If loopback overruled the list, any application on a member's machine could remove a node. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void onlyAListedCertificateAdministersOnceThereIsAList(boolean isLoopback) {

@@ -318,7 +318,8 @@ class LogReaderTest {
   }
 
   /**
-   * Closing truncates the segment, which a reader in the middle of a call once took for corruption.
+   * Closing truncates the segment, which a reader in the middle of a call must not take for
+   * corruption.
    */
   @Test
   void readerReportsThatTheLogWasClosedDuringItsCall() {

@@ -51,7 +51,6 @@ class DifferentialTest {
     assertThat(tree(simulated)).isEqualTo(tree(real));
   }
 
-  /** Each of these once gave another result or another exception than the JDK's file system. */
   @Test
   void rareOperationsBehaveLikeTheRealFileSystem(@TempDir Path real) throws IOException {
     Path simulated = CrashFileSystem.create().getPath("/");

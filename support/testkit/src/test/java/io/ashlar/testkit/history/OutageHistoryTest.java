@@ -19,7 +19,7 @@ class OutageHistoryTest {
   private static final int CLIENTS = 16;
   private static final long FEW_STEPS = 20_000;
 
-  /** Ten appends once took more than a million steps, and ended as unknown. */
+  /** A naive search needs more than a million steps for ten appends. */
   @Test
   void decidesAppendsThatALaterReadShows() {
     HistoryRecorder<KeyValueModel.Input, Reply<String>> recorder = new HistoryRecorder<>();

@@ -132,7 +132,7 @@ class WorkbookTest {
         .contains("<f>pool/(load*(wait/1000))</f>");
   }
 
-  /** A reference without its sheet once pointed to another cell of the sheet of samples. */
+  /** A reference without its sheet would point to another cell of the sheet of samples. */
   @Test
   void samplesOfAGrowingPercentileReferToTheSheetOfMonths() throws IOException {
     CapacityModel model =
@@ -143,7 +143,7 @@ class WorkbookTest {
     assertThat(files(model).get("xl/worksheets/sheet4.xml")).contains("<f>Months!C6</f>");
   }
 
-  /** The sum of a growing rate was once taken as its latest value times the elapsed time. */
+  /** The sum of a growing rate is not its latest value times the elapsed time. */
   @Test
   void fixedValueAccumulatesEachMonthAtItsOwnRate() throws IOException {
     CapacityModel model =

@@ -97,7 +97,7 @@ class PicturesTest {
     assertThat(Pictures.decode(png.toByteArray()).getRGB(0, 0)).isEqualTo(0xff808080);
   }
 
-  /** Three uploads of 408 KB, each with a compressed comment, once ended all three instances. */
+  /** A compressed comment in a small upload can expand beyond the heap. */
   @Test
   void metadataIsSkippedHoweverLargeItWouldBecome() throws IOException {
     HostileInputs.images()

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Stopping a server while a request is running. Uploads once got 502 in every restart. */
+/** Stopping a server while a request is running. An upload must not get a 502. */
 class ServersTest {
   private final CompletableFuture<Void> hasBegun = new CompletableFuture<>();
   private final CountDownLatch mayFinish = new CountDownLatch(1);

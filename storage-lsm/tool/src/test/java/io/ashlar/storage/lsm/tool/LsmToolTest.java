@@ -57,7 +57,6 @@ class LsmToolTest {
         .contains("5 put \"swift\" = \"here\" until 1970-01-01T00:01:00Z");
   }
 
-  /** A dump into a file on a full disk once exited with 0. */
   @Test
   void failsIfItsOutputCannotBeWritten() {
     PrintWriter broken = new PrintWriter(new StringWriter());

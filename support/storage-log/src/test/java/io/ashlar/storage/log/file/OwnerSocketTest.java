@@ -16,8 +16,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A backup job once released a store's lock by reading it, and a second process then destroyed
- * synced writes.
+ * A backup job can release a store's lock by reading it. A second process must still be kept out.
  */
 class OwnerSocketTest {
   @TempDir Path parent;

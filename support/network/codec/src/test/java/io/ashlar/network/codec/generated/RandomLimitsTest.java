@@ -160,7 +160,7 @@ class RandomLimitsTest {
 
   record Numbers(BigInteger integer, BigDecimal decimal, Map<BigDecimal, String> byAmount) {}
 
-  /** A store once accepted unrounded interest, and then could not read it. */
+  /** A store must not accept unrounded interest that it cannot read again. */
   @Seeds(2)
   void longNumberIsEitherRejectedByTheWriterOrReadable(long seed) {
     Random random = new Random(seed);
