@@ -33,6 +33,13 @@ sealed interface LogMode extends AutoCloseable permits StandaloneMode, ManifestM
   boolean reusesEmptySegment();
 
   /**
+   * Returns whether a new segment doubles up to its step, instead of beginning with a whole one.
+   */
+  default boolean doublesSmallSegments() {
+    return false;
+  }
+
+  /**
    * Returns whether the log keeps a reserve, allocates space before each append, and frees its
    * spares when the disk is full. Otherwise its owner decides when to do that.
    */

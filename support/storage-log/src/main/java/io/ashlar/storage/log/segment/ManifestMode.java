@@ -19,6 +19,11 @@ record ManifestMode(StoreDirectory directory, LogManifest manifest) implements L
   }
 
   @Override
+  public boolean doublesSmallSegments() {
+    return true;
+  }
+
+  @Override
   public boolean managesDiskSpace() {
     return true;
   }

@@ -57,6 +57,8 @@ final class Segment implements AutoCloseable {
   /** Whether the segment allocates and maps nothing ahead, until it receives its first record. */
   private boolean isLazy;
 
+  private boolean doubles;
+
   private @Nullable MappedByteBuffer window;
   private long windowStart;
   private long windowEnd;
@@ -147,6 +149,11 @@ final class Segment implements AutoCloseable {
   void prepareLazily() {
     isLazy = true;
     allocate(LogLayout.HEADER_BYTES);
+  }
+
+  /** Makes a small file double, so that a short run writes and fsyncs no whole step of zeros. */
+  void doubleWhileSmall() {
+    doubles = true;
   }
 
   /** Makes the file grow only as far as its records need from now on. */
@@ -274,9 +281,9 @@ final class Segment implements AutoCloseable {
     if (needed > LogLayout.LARGEST_FILE) {
       throw new StorageException(file.path() + " is full at " + end + " bytes", null);
     }
-    // A small file doubles, so that a short run neither writes nor fsyncs a whole step of zeros.
-    long step =
-        isLazy ? SMALL_STEP_BYTES : Math.max(SMALL_STEP_BYTES, Long.highestOneBit(allocated));
+    long usualStep =
+        doubles ? Math.max(SMALL_STEP_BYTES, Long.highestOneBit(allocated)) : stepBytes;
+    long step = isLazy ? SMALL_STEP_BYTES : usualStep;
     long size = roundUp(needed, (int) Math.min(stepBytes, step));
     file.extend(allocated, size);
     allocated = size;

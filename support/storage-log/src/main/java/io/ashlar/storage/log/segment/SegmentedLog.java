@@ -260,6 +260,9 @@ public final class SegmentedLog implements AutoCloseable {
     Segment segment = null;
     try {
       segment = files.open(number, options, gathered);
+      if (mode.doublesSmallSegments()) {
+        segment.doubleWhileSmall();
+      }
       if (isConservingSpace) {
         segment.growInSmallSteps();
       }
