@@ -12,7 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +136,25 @@ class PushedEventMemoryTest {
 
     assertThat(healthy.next()).hasSize(45_000);
     stalled.forEach(CloseableIterator::close);
+  }
+
+  @Test
+  @Tag("long")
+  void stalledSubscriptionsAreEndedSoThatTheyStarveNoOtherOne() {
+    List<CloseableIterator<byte[]>> stalled = subscribe(feed, 45);
+    for (int event = 0; event < 8; event++) {
+      pushToAll(40_000);
+    }
+    eventually(() -> assertThat(buffered()).isGreaterThan(BUDGET * 0.4));
+    open.clear();
+    CloseableIterator<byte[]> healthy = subscribe(feed, 1).getFirst();
+
+    pushToAll(300_000);
+
+    assertThat(healthy.next()).hasSize(300_000);
+    assertThatThrownBy(
+            () -> stalled.forEach(events -> IntStream.range(0, 8).forEach(_ -> events.next())))
+        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "has stopped reading");
   }
 
   @Test

@@ -2,11 +2,18 @@ package io.ashlar.rpc.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.rpc.stream.BufferQuota;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +32,15 @@ import org.jspecify.annotations.Nullable;
  * take turns. An event fails only if it does not fit beside the <em>standing</em> memory, which
  * open subscriptions hold for as long as they last, because waiting would not help.
  *
+ * <p>A subscriber that stalls keeps the rest of an encoded event, and enough of them would make all
+ * others wait for good. While events wait, the budget therefore checks its subscriptions at
+ * intervals, and ends those that hold an event and have made no progress since the previous check.
+ *
  * <p>The lock of the budget guards the queues, and is taken before that of a reservation.
  */
 public final class MemoryBudget {
+  private static final Duration STALL_CHECK_INTERVAL = Duration.ofSeconds(5);
+
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong standing = new AtomicLong();
@@ -38,6 +51,14 @@ public final class MemoryBudget {
 
   /** Written under the lock. */
   private volatile boolean hasWaitingEvents;
+
+  private final Set<Reservation> subscriptions = ConcurrentHashMap.newKeySet();
+
+  @GuardedBy("this")
+  private boolean isCheckScheduled;
+
+  /** The call of a reservation: the thread of its connection, and the way to end it there. */
+  private record Owner(ScheduledExecutorService thread, Runnable end) {}
 
   private record WaitingEvent(long bytes, BufferQuota.Waiter waiter) {}
 
@@ -59,6 +80,40 @@ public final class MemoryBudget {
       reservation.account.waiting.put(reservation, event);
       waitingAccounts.add(reservation.account);
       hasWaitingEvents = true;
+      Owner owner = reservation.owner;
+      if (!isCheckScheduled && owner != null) {
+        scheduleCheck(owner.thread);
+      }
+    }
+  }
+
+  private synchronized void scheduleCheck(ScheduledExecutorService thread) {
+    try {
+      Future<?> _ =
+          thread.schedule(
+              () -> endStalledSubscriptions(thread),
+              STALL_CHECK_INTERVAL.toNanos(),
+              TimeUnit.NANOSECONDS);
+      isCheckScheduled = true;
+    } catch (RejectedExecutionException serverIsClosing) {
+      isCheckScheduled = false;
+    }
+  }
+
+  private void endStalledSubscriptions(ScheduledExecutorService thread) {
+    synchronized (this) {
+      isCheckScheduled = false;
+      if (!hasWaitingEvents) {
+        subscriptions.forEach(subscription -> subscription.isStalled = false);
+        return;
+      }
+      scheduleCheck(thread);
+    }
+    for (Reservation subscription : subscriptions) {
+      Owner owner = subscription.owner;
+      if (subscription.isStillStalled() && owner != null) {
+        owner.thread.execute(owner.end);
+      }
     }
   }
 
@@ -167,8 +222,24 @@ public final class MemoryBudget {
     @GuardedBy("this")
     private boolean isClosed;
 
+    private volatile @Nullable Owner owner;
+
+    /** Set by a check that finds an event here, and cleared when any memory is released. */
+    private volatile boolean isStalled;
+
     private Reservation(Account account) {
       this.account = account;
+    }
+
+    /** Sets how the call is ended, should it be a subscription that starves others. */
+    void onStall(ScheduledExecutorService thread, Runnable end) {
+      owner = new Owner(thread, end);
+    }
+
+    private synchronized boolean isStillStalled() {
+      boolean wasStalled = isStalled;
+      isStalled = countedPartOf(bytes) > standingBytes;
+      return wasStalled && isStalled;
     }
 
     @Override
@@ -186,6 +257,9 @@ public final class MemoryBudget {
         long counted = isClosed ? 0 : countedPartOf(bytes);
         account.addStanding(counted - standingBytes);
         standingBytes = counted;
+        if (!isClosed) {
+          subscriptions.add(this);
+        }
       }
       serveWaitingEvents();
     }
@@ -248,6 +322,7 @@ public final class MemoryBudget {
     public void release(long fewer) {
       synchronized (this) {
         add(-fewer);
+        isStalled = false;
       }
       serveWaitingEvents();
     }
@@ -257,6 +332,7 @@ public final class MemoryBudget {
       synchronized (this) {
         add(-bytes);
         if (standingBytes > 0) {
+          subscriptions.remove(this);
           account.addStanding(-standingBytes);
           standingBytes = 0;
         }

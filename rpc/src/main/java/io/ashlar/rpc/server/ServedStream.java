@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * waiting for a peer is not load.
  */
 public final class ServedStream extends ServedCall implements Inbound.Receiver {
+  private static final Failure STALLED =
+      Failure.of(
+          StatusCode.RESOURCE_EXHAUSTED,
+          "the subscriber has stopped reading, and other events need the memory (maxBufferedBytes) of the server",
+          null);
+
   private static final Failure SERVER_CLOSING =
       Failure.of(StatusCode.UNAVAILABLE, "the server is shutting down; subscribe again", null);
 
@@ -76,6 +82,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     this.connectionExecutor = origin.executor();
     this.executor = handlers.executorOr(connectionExecutor);
     this.duplex = new Duplex(memory());
+    memory().onStall(origin.executor(), () -> abort(STALLED));
     this.messages = messages;
     MethodSignature signature = target.method().signature();
     this.parameter = signature.parameterStream();
