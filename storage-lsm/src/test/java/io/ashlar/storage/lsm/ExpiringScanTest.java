@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,10 +21,11 @@ class ExpiringScanTest {
   private static final int KEYS = 1_000;
 
   private volatile Instant now = Instant.ofEpochSecond(1_000);
+  private volatile Duration tick = Duration.ZERO;
   private final LsmStore store =
       LsmStore.open(
           CrashFileSystem.create().getPath("/carts"),
-          LsmOptions.builder().clock(() -> now).executor(Runnable::run).build());
+          LsmOptions.builder().clock(this::readClock).executor(Runnable::run).build());
   private final TypedStore<Integer, Integer> lines =
       store.typed("lines", StorageCodec.ints(), StorageCodec.ints());
 
@@ -53,6 +57,22 @@ class ExpiringScanTest {
   @AfterEach
   void close() {
     store.close();
+  }
+
+  private synchronized Instant readClock() {
+    now = now.plus(tick);
+    return now;
+  }
+
+  @Test
+  void getAllSeesTheWholeBatchWhileTheClockPassesItsExpiry() {
+    List<byte[]> keys = IntStream.range(0, 100).mapToObj(key -> new byte[] {(byte) key}).toList();
+    WriteBatch batch = new WriteBatch();
+    keys.forEach(key -> batch.put(key, key, now.plusSeconds(10)));
+    store.write(batch);
+    tick = Duration.ofSeconds(1);
+
+    assertThat(store.getAll(keys)).hasSize(100).doesNotContainNull();
   }
 
   private int count(Consumer<Consumer<Object>> scan, Meanwhile meanwhile) {

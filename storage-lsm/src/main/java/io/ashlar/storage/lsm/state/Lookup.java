@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The value is not copied. Used by one thread at a time: see {@link IdleLookups}.
  */
 public final class Lookup {
+  private static final long READS_CLOCK = Long.MIN_VALUE;
+
   private static final byte[] NOTHING = {};
   private static final long NOT_DELETED = -1;
 
@@ -43,6 +45,10 @@ public final class Lookup {
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
   private final ExpiryClock clock;
+
+  /** The time by which all keys of {@link #findAll} expire, or {@link #READS_CLOCK}. */
+  private long momentMillis = READS_CLOCK;
+
   private final FilterStats filters;
   private final FoundEntry found = new FoundEntry();
 
@@ -117,13 +123,21 @@ public final class Lookup {
   }
 
   /**
-   * Looks up several keys as of a sequence number. Most of them are found by a {@link BatchSearch}
-   * in the first table that may contain them, the others one by one.
+   * Looks up several keys as of a sequence number and one moment. Most of them are found by a
+   * {@link BatchSearch} in the first table that may contain them, the others one by one.
    *
    * @return for each key a copy of its value, or null if there is none
    */
   public List<byte @Nullable []> findAll(List<byte[]> wanted, long snapshot) {
-    byte[][] keys = wanted.toArray(byte[][]::new);
+    momentMillis = clock.millis();
+    try {
+      return findEach(wanted.toArray(byte[][]::new), snapshot);
+    } finally {
+      momentMillis = READS_CLOCK;
+    }
+  }
+
+  private List<byte @Nullable []> findEach(byte[][] keys, long snapshot) {
     List<byte @Nullable []> values = new ArrayList<>(keys.length);
     boolean usesBatch = keys.length >= MIN_BATCH_KEYS && !state.hasRangeTombstones();
     int batchSize = Math.min(keys.length, BatchSearch.CAPACITY);
@@ -335,7 +349,7 @@ public final class Lookup {
   }
 
   private void resolveToExpiringValue(long untilMillis) {
-    if (clock.isOver(untilMillis)) {
+    if (momentMillis == READS_CLOCK ? clock.isOver(untilMillis) : untilMillis <= momentMillis) {
       resolveToDeletion();
       return;
     }
