@@ -508,7 +508,9 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
     @Override
     public V setValue(V value) {
-      cache.put(getKey(), value);
+      if (replace(getKey(), value) == null) { // Unlike put, it keeps the entry's own expiry.
+        cache.put(getKey(), value);
+      }
       return super.setValue(value);
     }
   }

@@ -255,4 +255,22 @@ class CacheMapTest {
     assertThat(map.entrySet().contains("a")).isFalse();
     assertThat(map.entrySet().remove(Map.entry("a", 1))).isFalse();
   }
+
+  @Test
+  void settingAValueOfTheEntrySetKeepsItsOwnExpiry() {
+    AtomicLong nanos = new AtomicLong();
+    Cache<String, Integer> codes =
+        Cache.builder()
+            .maximumSize(10)
+            .expireAfterWrite(Duration.ofDays(1))
+            .ticker(nanos::get)
+            .build();
+    codes.put("eve", 1, Duration.ofMinutes(1));
+
+    codes.asMap().entrySet().iterator().next().setValue(2);
+
+    assertThat(codes.getIfPresent("eve")).isEqualTo(2);
+    nanos.set(Duration.ofMinutes(2).toNanos());
+    assertThat(codes.getIfPresent("eve")).isNull();
+  }
 }

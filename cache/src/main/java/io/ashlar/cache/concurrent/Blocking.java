@@ -17,17 +17,29 @@ import org.jspecify.annotations.Nullable;
  * depends on no module.
  */
 public final class Blocking {
+  /** A wait with a result. */
+  @FunctionalInterface
+  public interface Wait<T extends @Nullable Object> {
+    /** Blocks, and returns the result. */
+    T await() throws InterruptedException;
+  }
+
   private Blocking() {}
+
+  /** Runs a wait once. The pool of the current thread may add a spare thread meanwhile. */
+  public static <T extends @Nullable Object> T managed(Wait<T> wait) throws InterruptedException {
+    ManagedWait<T> blocker = new ManagedWait<>(wait);
+    blocker.run();
+    return blocker.result();
+  }
 
   /** Waits for a latch. The pool of the current thread may add a spare thread meanwhile. */
   public static void await(CountDownLatch latch) throws InterruptedException {
-    try {
-      ForkJoinPool.managedBlock(new LatchBlocker(latch));
-    } catch (RejectedExecutionException | InterruptedException noSpareThread) {
-      // The pool is at its thread limit, or is stopping.
-    }
     if (latch.getCount() > 0) {
-      latch.await(); // Throws if an interrupt has ended the managed wait.
+      managed(() -> {
+        latch.await();
+        return true;
+      });
     }
   }
 
@@ -48,12 +60,15 @@ public final class Blocking {
 
   /** Waits for a permit, and keeps an interrupt for later. */
   public static void acquireUninterruptibly(Semaphore permits) {
-    PermitBlocker blocker = new PermitBlocker(permits);
-    try {
-      ForkJoinPool.managedBlock(blocker);
-    } catch (RejectedExecutionException | InterruptedException noSpareThread) {
-      blocker.block();
+    if (!permits.hasQueuedThreads() && permits.tryAcquire()) {
+      return;
     }
+    new ManagedWait<>(
+            () -> {
+              permits.acquireUninterruptibly();
+              return true;
+            })
+        .run();
   }
 
   /** Waits for a result, and throws as {@link CompletableFuture#get()} does. */
@@ -76,42 +91,48 @@ public final class Blocking {
     return done;
   }
 
-  private static final class PermitBlocker implements ForkJoinPool.ManagedBlocker {
-    private final Semaphore permits;
-    private boolean hasPermit;
+  /** One wait. Confined to the waiting thread. */
+  private static final class ManagedWait<T extends @Nullable Object>
+      implements ForkJoinPool.ManagedBlocker {
+    private final Wait<T> wait;
+    private boolean hasEnded;
+    private @Nullable T result;
+    private @Nullable InterruptedException interrupt;
 
-    PermitBlocker(Semaphore permits) {
-      this.permits = permits;
+    ManagedWait(Wait<T> wait) {
+      this.wait = wait;
     }
 
-    @Override
-    public boolean isReleasable() {
-      hasPermit = hasPermit || (!permits.hasQueuedThreads() && permits.tryAcquire());
-      return hasPermit;
-    }
-
-    @Override
-    public boolean block() {
-      if (!hasPermit) {
-        permits.acquireUninterruptibly();
-        hasPermit = true;
-      }
-      return true;
-    }
-  }
-
-  private record LatchBlocker(CountDownLatch latch) implements ForkJoinPool.ManagedBlocker {
-    @Override
-    public boolean isReleasable() {
-      return latch.getCount() == 0;
-    }
-
-    @Override
-    public boolean block() {
+    void run() {
       try {
-        latch.await();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+        ForkJoinPool.managedBlock(this);
+      } catch (RejectedExecutionException | InterruptedException noSpareThread) {
+        block(); // The pool is at its thread limit, or is stopping.
+      }
+    }
+
+    @SuppressWarnings("NullAway") // The result is null only if T allows that.
+    T result() throws InterruptedException {
+      if (interrupt != null) {
+        throw interrupt;
+      }
+      return result;
+    }
+
+    @Override
+    public boolean isReleasable() {
+      return hasEnded;
+    }
+
+    @Override
+    public boolean block() {
+      if (!hasEnded) {
+        hasEnded = true;
+        try {
+          result = wait.await();
+        } catch (InterruptedException e) {
+          interrupt = e;
+        }
       }
       return true;
     }
