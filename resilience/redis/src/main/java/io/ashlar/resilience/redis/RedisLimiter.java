@@ -69,7 +69,7 @@ public final class RedisLimiter {
   private final ScriptArguments arguments;
   private final String[] onePermitArguments;
   private final Script script;
-  private final Backlog backlog = new Backlog(System::nanoTime);
+  private final Backlog backlog;
   private final CircuitBreaker breaker;
 
   /** Null if requests are rejected while Redis is unavailable. */
@@ -97,6 +97,7 @@ public final class RedisLimiter {
     this.arguments = arguments;
     this.onePermitArguments = arguments.forPermits(1);
     this.script = script;
+    this.backlog = script.backlog();
     this.breaker = breaker;
     this.localLimiter = localLimiter;
   }

@@ -47,6 +47,11 @@ final class Script {
     this.hash = redis.digest(text);
   }
 
+  /** Returns the requests that wait for the connection of this script. */
+  Backlog backlog() {
+    return Backlog.of(redis);
+  }
+
   private static String read(String file) {
     try (InputStream stream = Script.class.getResourceAsStream(file)) {
       return new String(

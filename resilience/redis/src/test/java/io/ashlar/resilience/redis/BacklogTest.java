@@ -44,4 +44,23 @@ class BacklogTest {
     assertThat(backlog.leave(ahead[2], null)).isEqualTo(Outcome.SUCCESS);
     assertThat(backlog.leave(ahead[3], TIMEOUT)).isEqualTo(Outcome.NONE);
   }
+
+  @Test
+  void wavesOfTimeoutsAreOneSilence() {
+    for (int ahead : burst()) {
+      backlog.leave(ahead, TIMEOUT);
+    }
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+
+    assertThat(backlog.leave(burst()[500], TIMEOUT)).isEqualTo(Outcome.FAILURE);
+  }
+
+  @Test
+  void limitersOfOneConnectionShareItsBacklog() {
+    Object connection = new Object();
+
+    assertThat(Backlog.of(connection))
+        .isSameAs(Backlog.of(connection))
+        .isNotSameAs(Backlog.of(new Object()));
+  }
 }
