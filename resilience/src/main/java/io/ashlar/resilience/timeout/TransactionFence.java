@@ -77,14 +77,14 @@ final class TransactionFence {
           fences.put(key, fenceFor(holder, limiter));
         }
       });
-      if (canRollBack()) {
+      if (TransactionSynchronizationManager.isActualTransactionActive()) {
         Map<Object, Object> enlisted = new HashMap<>(bound);
         enlisted.values().removeIf(holder -> !isInTransaction(holder));
-        // The flag describes only the innermost transaction. Two holders of one kind reveal that
+        // Spring describes only the innermost transaction. Two holders of one kind reveal that
         // there is another one, of a second transaction manager.
         boolean isOnlyOne =
             enlisted.values().stream().map(Object::getClass).distinct().count() == enlisted.size();
-        if (!isOnlyOne || !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        if (!isOnlyOne || mayRollBackWrites()) {
           enlisted.forEach((key, holder) -> fences.put(key, fenceFor(holder, limiter)));
         }
       }
@@ -93,13 +93,16 @@ final class TransactionFence {
     }
 
     /** Spring still reports an active transaction to the callbacks that follow its end. */
-    private static boolean canRollBack() {
-      return TransactionSynchronizationManager.isActualTransactionActive()
+    private static boolean mayRollBackWrites() {
+      return !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
           && TransactionSynchronizationManager.isSynchronizationActive() // not in afterCompletion
           && !isAfterCommit();
     }
 
-    /** Only the stack shows this phase. A callback may also have begun a further transaction. */
+    /**
+     * Only the stack shows this phase. A callback may also have begun a further transaction, which
+     * is recognized if it has used {@code @Transactional} or a {@code TransactionTemplate}.
+     */
     private static boolean isAfterCommit() {
       return StackWalker.getInstance()
           .walk(frames ->

@@ -232,4 +232,26 @@ class TransactionFenceTest {
 
     assertThat(bookings()).isEmpty();
   }
+
+  @Test
+  void commitOfAnotherManagerDoesNotLiftTheFence() {
+    TransactionTemplate inner =
+        new TransactionTemplate(
+            new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            limiter.run(() -> book("credit"));
+          }
+        };
+
+    assertThatThrownBy(() ->
+            bookAndRollBack(() ->
+                inner.executeWithoutResult(
+                    _ -> TransactionSynchronizationManager.registerSynchronization(callback))))
+        .hasMessageContaining("inCallerThread()");
+
+    assertThat(bookings()).isEmpty();
+  }
 }
