@@ -172,4 +172,22 @@ class WaitingCallsTest {
 
     assertThat(hasDeadline).isTrue();
   }
+
+  @Test
+  void burstOfScansWaitsForMemory() {
+    cluster = new LocalCluster(builder -> builder.memoryBytes(16 << 20), "ada", "bob");
+    Bucket<String, byte[]> values =
+        cluster.startAll().getFirst().bucket("values", String.class, byte[].class);
+    values.put("key", new byte[400_000]);
+
+    List<Future<Boolean>> calls = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 100; i++) {
+
+        calls.add(threads.submit(() -> values.entries().iterator().hasNext()));
+      }
+    }
+
+    assertThat(calls).allSatisfy(call -> assertThat(call.get()).isTrue());
+  }
 }

@@ -227,7 +227,7 @@ public final class Backup {
         throw new KvException(
             "the bucket "
                 + bucket.name()
-                + " has values, and a restore would mix them with older ones. Nothing was restored. Empty it first with clear(), KvStore.clearBucket or the tool's command clear, or name only the buckets to restore");
+                + " has values, and a restore would mix them with older ones. Nothing was restored. Empty it first with clear(), KvStore.clearBucket or the tool's command clear, while nothing writes to it, or name only the buckets to restore");
       }
     }
     requireDefinable(topology, buckets.values());

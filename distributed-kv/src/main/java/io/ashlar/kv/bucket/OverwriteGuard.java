@@ -93,15 +93,16 @@ final class OverwriteGuard {
       return;
     }
     try (CompoundCall call = runtime.beginCompound()) {
-      check(call, blind.reading.get(), blind.check);
+      check(call, blind.reading, blind.check);
       runtime.call(call.step(blind.write));
     }
   }
 
   /** Reads a key as a step of a call, and checks the result. */
-  void check(CompoundCall call, ReadOperation read, Consumer<ReadOperation.Result> check) {
+  void check(
+      CompoundCall call, Supplier<ReadOperation> read, Consumer<ReadOperation.Result> check) {
     try {
-      check.accept(runtime.call(call.step(read)));
+      check.accept(runtime.read(() -> call.step(read.get())));
     } catch (UnreadableCellException e) {
       // Overwriting such a cell is the way to repair it.
     }

@@ -147,7 +147,8 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
       keys.forEach(key -> window.add(() -> reading(key), overwrites::requireReplaceable));
     } catch (UnreadableCellException e) {
       // That cell may be overwritten, but its failure has ended the window.
-      keys.forEach(key -> overwrites.check(call, reading(key), overwrites::requireReplaceable));
+      keys.forEach(
+          key -> overwrites.check(call, () -> reading(key), overwrites::requireReplaceable));
     }
   }
 

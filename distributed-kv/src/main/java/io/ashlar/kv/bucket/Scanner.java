@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +182,7 @@ final class Scanner {
           return early;
         }
       }
-      return runtime.call(call.step(scan(partition, after, quorum, options)));
+      return runtime.read(() -> call.step(scan(partition, after, quorum, options)));
     }
 
     /** Requests the partitions that should fill the page. They share the memory of two pages. */
@@ -234,10 +235,12 @@ final class Scanner {
 
   /** Adds a key's cell from the replicas that can decode it. Returns false if they are too few. */
   private boolean tryRead(CompoundCall call, byte[] key, int quorum, ScanOperation.Result page) {
-    ReadOperation read =
-        new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), quorum);
+    Supplier<ReadOperation> read =
+        () ->
+            call.step(
+                new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), quorum));
     try {
-      addIfLive(page, key, runtime.call(call.step(read)));
+      addIfLive(page, key, runtime.read(read));
       return true;
     } catch (UnreadableCellException e) {
       return false;
