@@ -13,10 +13,14 @@ import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvNode;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.messaging.Serializer;
 import io.ashlar.messaging.task.TaskQueue;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
@@ -40,13 +44,17 @@ import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import javax.cache.Caching;
+import javax.cache.configuration.MutableConfiguration;
 
 /**
  * The blocking calls of the libraries and their adapters. Only timeouts differ from the defaults.
@@ -83,6 +91,49 @@ enum Library {
           cache.get(key);
           assertThat(Waits.await(done, Duration.ofMinutes(2), "refresh")).isTrue();
         };
+  }),
+  CACHE_COMPUTE((subject, _) -> {
+    Cache<Integer, Integer> cache = Cache.builder().maximumSize(10).build();
+    subject.call = key -> cache.asMap().merge(0, key, Integer::sum);
+    subject.onHang =
+        () ->
+            subject.block(task ->
+                Thread.startVirtualThread(() ->
+                    cache
+                        .asMap()
+                        .compute(
+                            0,
+                            (_, old) -> {
+                              task.run();
+                              return old;
+                            })));
+  }),
+  JCACHE((subject, _) -> {
+    javax.cache.Cache<Integer, Integer> cache =
+        subject.own(
+            Caching.getCachingProvider()
+                .getCacheManager()
+                .createCache(
+                    UUID.randomUUID().toString(), new MutableConfiguration<Integer, Integer>()));
+    subject.call = key -> cache.put(0, key);
+    subject.onHang =
+        () ->
+            subject.block(task ->
+                Thread.startVirtualThread(() ->
+                    cache.invoke(
+                        0,
+                        (_, _) -> {
+                          task.run();
+                          return true;
+                        })));
+  }),
+  LOAD_BALANCER((subject, _) -> {
+    LoadBalancer balancer =
+        subject.own(
+            LoadBalancer.builder()
+                .source(EndpointSource.fixed(Endpoint.of("ada", "127.0.0.1", 1)))
+                .build());
+    subject.call = key -> balancer.call(_ -> key);
   }),
   TIME_LIMITER((subject, _) -> {
     TimeLimiter limiter = TimeLimiter.of(patience());
@@ -122,6 +173,20 @@ enum Library {
     ReplicatedMap map = replicatedMap(subject);
     subject.call = key -> map.put("key " + key, new byte[1]);
   }),
+  RAFT_CLIENT((subject, _) -> {
+    String members = "ada=127.0.0.1:" + FreePorts.next();
+    subject.own(
+        RaftNode.builder(peers(subject, members))
+            .inMemory()
+            .stateMachine(new MapStateMachine())
+            .timeout(patience())
+            .serveClients()
+            .build());
+    RaftClient client =
+        subject.own(RaftClient.builder(Cluster.ofClient(members)).timeout(patience()).build());
+    ReplicatedMap map = subject.own(ReplicatedMap.of(client));
+    subject.call = key -> map.put("key " + key, new byte[1]);
+  }),
   DISTRIBUTED_LOCK((subject, _) -> {
     CoordinationOptions options =
         CoordinationOptions.ofDefaults()
@@ -133,6 +198,18 @@ enum Library {
   KV_PUT((subject, _) -> {
     Bucket<Integer, Integer> bucket = kv(subject).bucket("numbers", Integer.class, Integer.class);
     subject.call = key -> bucket.put(key, key);
+  }),
+  KV_READS((subject, _) -> {
+    Bucket<Integer, Integer> bucket = kv(subject).bucket("numbers", Integer.class, Integer.class);
+    bucket.put(1, 1);
+    subject.call =
+        key -> {
+          bucket.get(key);
+          bucket.getAll(List.of(1, key));
+          if (key % 1_000 == 1) {
+            bucket.scan("");
+          }
+        };
   }),
   KV_UPDATE((subject, _) -> {
     ConditionalBucket<Integer, Integer> bucket =
@@ -159,7 +236,11 @@ enum Library {
                 .connect());
     TieredCache<Integer, Integer> cache =
         subject.own(TieredCache.of(Cache.builder().maximumSize(10), store, new Decimals()));
-    subject.call = key -> cache.put(key, key);
+    subject.call =
+        key -> {
+          cache.get(-key);
+          cache.put(key, key);
+        };
   }),
   REDIS_LIMITER((subject, _) -> {
     RedisClient redis = subject.own(RedisClient.create(redis(subject).uri()));
@@ -215,9 +296,12 @@ enum Library {
     }
   }
 
-  /** Returns false for the stores, which wait only for the disk. */
+  /**
+   * Returns false for the stores, which wait only for the disk, and for the balancer, which never
+   * waits.
+   */
   boolean canHang() {
-    return this != LSM_STORE && this != BTREE_STORE;
+    return this != LSM_STORE && this != BTREE_STORE && this != LOAD_BALANCER;
   }
 
   boolean needsRedis() {
@@ -274,7 +358,11 @@ enum Library {
 
   /** Returns a cluster of one member, whose event loop stops when the subject hangs. */
   private static Peers peers(Subject subject) {
-    Peers peers = subject.own(Peers.open(Cluster.of("ada", "ada=127.0.0.1:" + FreePorts.next())));
+    return peers(subject, "ada=127.0.0.1:" + FreePorts.next());
+  }
+
+  private static Peers peers(Subject subject, String members) {
+    Peers peers = subject.own(Peers.open(Cluster.of("ada", members)));
     subject.onHang = () -> subject.block(peers.executor());
     return peers;
   }

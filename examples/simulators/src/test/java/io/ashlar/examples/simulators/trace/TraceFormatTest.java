@@ -84,6 +84,16 @@ class TraceFormatTest {
   }
 
   @Test
+  void tableWithAZeroByteIsNotTakenForABinaryTrace() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("trace-of-monday.csv"),
+            "key,op\nk1\0,get\n" + "k12,get\nk3,get\n".repeat(50));
+
+    assertThatThrownBy(() -> Trace.of(file).detectedFormat()).hasMessageContaining("--format");
+  }
+
+  @Test
   void skipsAByteOrderMark() throws IOException {
     Path file = Files.writeString(folder.resolve("windows.txt"), "\ufeff1\r\n2\r\n100\r\n");
 
