@@ -1,5 +1,6 @@
 package io.ashlar.cache.concurrent;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Blocking {
   /** A wait with a result. */
   @FunctionalInterface
-  public interface Wait<T extends @Nullable Object> {
+  public interface Wait<T> {
     /** Blocks, and returns the result. */
     T await() throws InterruptedException;
   }
@@ -27,7 +28,7 @@ public final class Blocking {
   private Blocking() {}
 
   /** Runs a wait once. The pool of the current thread may add a spare thread meanwhile. */
-  public static <T extends @Nullable Object> T managed(Wait<T> wait) throws InterruptedException {
+  public static <T> T managed(Wait<T> wait) throws InterruptedException {
     ManagedWait<T> blocker = new ManagedWait<>(wait);
     blocker.run();
     return blocker.result();
@@ -92,8 +93,7 @@ public final class Blocking {
   }
 
   /** One wait. Confined to the waiting thread. */
-  private static final class ManagedWait<T extends @Nullable Object>
-      implements ForkJoinPool.ManagedBlocker {
+  private static final class ManagedWait<T> implements ForkJoinPool.ManagedBlocker {
     private final Wait<T> wait;
     private boolean hasEnded;
     private @Nullable T result;
@@ -111,12 +111,11 @@ public final class Blocking {
       }
     }
 
-    @SuppressWarnings("NullAway") // The result is null only if T allows that.
     T result() throws InterruptedException {
       if (interrupt != null) {
         throw interrupt;
       }
-      return result;
+      return Objects.requireNonNull(result);
     }
 
     @Override
