@@ -6,15 +6,15 @@ import org.redisson.Redisson;
 import org.redisson.api.RLocalCachedMap;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.options.LocalCachedMapOptions;
-import org.redisson.api.options.LocalCachedMapOptions.CacheProvider;
+import org.redisson.api.options.LocalCachedMapOptions.EvictionPolicy;
 import org.redisson.api.options.LocalCachedMapOptions.ReconnectionStrategy;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 /**
- * Redisson's local cached map, which is one Redis hash. It has its fastest local settings:
- * Caffeine, and keys that are not encoded and hashed for a local hit. Like Ashlar, it drops its
- * copies after a lost connection.
+ * Redisson's local cached map, which is one Redis hash. It uses its own LRU cache, because only
+ * that spares a local hit the encoding and hashing of its key, which cost more than Caffeine saves.
+ * Like Ashlar, it drops its copies after a lost connection.
  */
 final class RedissonMap implements TwoLevelMap {
   private final RedissonClient client;
@@ -28,7 +28,7 @@ final class RedissonMap implements TwoLevelMap {
         client.getLocalCachedMap(
             LocalCachedMapOptions.<String, String>name("map")
                 .cacheSize(localEntries)
-                .cacheProvider(CacheProvider.CAFFEINE)
+                .evictionPolicy(EvictionPolicy.LRU)
                 .useObjectAsCacheKey(true)
                 .reconnectionStrategy(ReconnectionStrategy.CLEAR)
                 .codec(StringCodec.INSTANCE));
