@@ -62,6 +62,22 @@ class ControlRoomPageTest {
   }
 
   @Test
+  void progressComesIntoViewWhenAnExperimentStarts(@TempDir Path profile) throws IOException {
+    try (Chromium browser = new Chromium(profile)) {
+      aimAtTheFourthInstance(browser);
+      browser.resize(320, 400);
+      browser.evaluate("scrollTo(0, document.body.scrollHeight)");
+
+      browser.evaluate("document.querySelector('[data-aimed]').click()");
+      state = state.replace("\"step\": \"\"", "\"step\": \"The push has reached 12,250 fans.\"");
+
+      browser.awaitText("12,250 fans");
+      browser.await("(box => box.top >= 0 && box.top < innerHeight)(step.getBoundingClientRect())");
+      browser.inspect("room-progress");
+    }
+  }
+
+  @Test
   void doubleClickStartsOneExperiment(@TempDir Path profile) throws IOException {
     try (Chromium browser = new Chromium(profile)) {
       aimAtTheFourthInstance(browser);
