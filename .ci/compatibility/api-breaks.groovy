@@ -37,10 +37,15 @@ def simpleName = { String name -> name.tokenize('.$').last() }
 def isBroken = { element -> element.compatibilityChanges.any { !it.binaryCompatible || !it.sourceCompatible } }
 // japicmp also reports the removal of a constructor that no user could call.
 def wasAccessible = { member -> member.accessModifier.oldModifier.orElse(null)?.name() in ['PUBLIC', 'PROTECTED'] }
+// It also takes a public class for API if it is nested in one that is not.
+def wasNestedInHiddenClass = { type ->
+  def outer = type.oldClass.orElse(null)?.declaringClass
+  outer != null && !java.lang.reflect.Modifier.isPublic(outer.modifiers)
+}
 def word = { String name -> /\b${java.util.regex.Pattern.quote(name)}\b/ }
 
 def unnamed = new TreeSet()
-for (type in jApiClasses) {
+for (type in jApiClasses.findAll { !wasNestedInHiddenClass(it) }) {
   def name = simpleName(type.fullyQualifiedName)
   def expect = { String description, List patterns ->
     if (!codeOfEachEntry.any { code -> patterns.every { code =~ it } }) {
