@@ -130,11 +130,17 @@ final class TransactionFence {
       return holder instanceof ResourceHolder;
     }
 
+    /**
+     * Each fence has its own return statement. For a conditional expression, the verifier would
+     * load both classes to check their common superclass, and fail if one's library is absent.
+     */
     private static Fence fenceFor(Object holder, String limiter) {
       if (HAS_JDBC && JdbcFence.canReplace(holder)) {
         return new JdbcFence(limiter);
+      } else if (HAS_JPA && JpaFence.canReplace(holder)) {
+        return new JpaFence(limiter);
       }
-      return HAS_JPA && JpaFence.canReplace(holder) ? new JpaFence(limiter) : new AnyFence(limiter);
+      return new AnyFence(limiter);
     }
 
     private static <T extends @Nullable Object, X extends Exception> T callBehind(
