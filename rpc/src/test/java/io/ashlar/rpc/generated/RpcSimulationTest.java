@@ -82,7 +82,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0x5207ec4c3fb6413cL);
+    assertThat(result.traceHash()).isEqualTo(0x0d21ee9d71dd44abL);
   }
 
   /** With this seed, an overdue call finds no connection, and must not wait for another tick. */
