@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -44,10 +44,15 @@ class OptionalSpringTest {
       }
     }
     assertThat(kept).hasSizeLessThan(entries.length);
+    Thread thread = Thread.currentThread();
+    ClassLoader original = thread.getContextClassLoader();
     try (URLClassLoader application =
         new URLClassLoader(kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      thread.setContextClassLoader(application); // Libraries find their services through it.
       Object loaded = application.loadClass(program.getName()).getConstructor().newInstance();
       return ((Callable<?>) loaded).call();
+    } finally {
+      thread.setContextClassLoader(original);
     }
   }
 
@@ -60,9 +65,9 @@ class OptionalSpringTest {
 
   public static final class CallInATransaction implements Callable<String> {
     @Override
-    public String call() throws ClassNotFoundException {
-      Class.forName("org.h2.Driver");
-      DriverManagerDataSource database = new DriverManagerDataSource("jdbc:h2:mem:");
+    public String call() {
+      JdbcDataSource database = new JdbcDataSource();
+      database.setURL("jdbc:h2:mem:");
       TimeLimiter limiter = TimeLimiter.of(Duration.ofMinutes(1));
       return new TransactionTemplate(new DataSourceTransactionManager(database))
           .execute(_ -> {
