@@ -11,7 +11,8 @@ import java.util.Locale;
  * pattern.
  *
  * @param clusterId the random id that the cluster got when it was bootstrapped
- * @param epoch rises when partitions move and when a node starts
+ * @param epoch rises when partitions move, when a node starts, and when a bucket gets another
+ *     version of its type
  * @param isMoving whether a change of the members is in progress
  * @param nodes the members, sorted by name
  * @param buckets the names of all buckets, sorted

@@ -18,7 +18,10 @@ final class CallWindow implements AutoCloseable {
   private static final int MAX_CALLS = 256;
 
   private record Call<T extends @Nullable Object>(
-      Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Operation<T> operation) {}
+      Supplier<? extends Operation<T>> factory,
+      Consumer<T> onResult,
+      Runnable onWithheld,
+      Operation<T> operation) {}
 
   private final KvRuntime runtime;
   private final CompoundCall compound;
@@ -45,11 +48,19 @@ final class CallWindow implements AutoCloseable {
    */
   <T extends @Nullable Object> void add(
       Supplier<? extends Operation<T>> factory, Consumer<T> onResult) {
+    add(factory, onResult, /* onWithheld= */ () -> {});
+  }
+
+  /**
+   * Begins a call that may be {@linkplain Operation#isWithheld withheld}, and then has no result.
+   */
+  <T extends @Nullable Object> void add(
+      Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Runnable onWithheld) {
     while (calls.size() >= limit) {
       finishOldest();
     }
     Operation<T> operation = runtime.beginAwaited(compound.step(factory.get()));
-    calls.add(new Call<>(factory, onResult, operation));
+    calls.add(new Call<>(factory, onResult, onWithheld, operation));
     if (operation.future.isCompletedExceptionally()) {
       limit = Math.max(1, calls.size() / 2);
     }
@@ -81,7 +92,11 @@ final class CallWindow implements AutoCloseable {
         continue;
       }
       limit = Math.min(maxCalls, limit + 1);
-      call.onResult.accept(result);
+      if (attempt.isWithheld()) {
+        call.onWithheld.run();
+      } else {
+        call.onResult.accept(result);
+      }
       return;
     }
   }

@@ -29,16 +29,21 @@ import org.jspecify.annotations.Nullable;
  * first, but only if the bucket lists a version of the type with parts that this one lacks. A value
  * that arrives between that read and the write is concurrent with it, and can be overwritten as
  * always.
+ *
+ * <p>This process may not have learned of such a version yet. A new version therefore begins an
+ * epoch, and replicas reject the requests of earlier epochs. A write that has not read is then
+ * <i>withheld</i>: it ends without effect, and begins again with the read.
  */
 final class OverwriteGuard {
   /**
    * A blind write.
    *
+   * @param writing creates an attempt of the write
    * @param reading creates the read of its key
    * @param check throws if the write may not replace what was read
    */
   record BlindWrite(
-      Operation<@Nullable Void> write,
+      Supplier<Operation<@Nullable Void>> writing,
       Supplier<ReadOperation> reading,
       Consumer<ReadOperation.Result> check) {}
 
@@ -86,15 +91,25 @@ final class OverwriteGuard {
     return known;
   }
 
+  /** Returns an attempt that is withheld unless every version of the type is known to be safe. */
+  Operation<@Nullable Void> withoutRead(BlindWrite blind) {
+    Operation<@Nullable Void> write = blind.writing.get();
+    Checks known = checks;
+    return canLackParts ? write.withheldBeyond(known.areNeeded ? 0 : known.versions.size()) : write;
+  }
+
   /** Carries out a write, and waits for it. */
   void call(BlindWrite blind) {
     if (!mayErase()) {
-      runtime.call(blind.write);
-      return;
+      Operation<@Nullable Void> write = withoutRead(blind);
+      runtime.call(write);
+      if (!write.isWithheld()) {
+        return;
+      }
     }
     try (CompoundCall call = runtime.beginCompound()) {
       check(call, blind.reading, blind.check);
-      runtime.call(call.step(blind.write));
+      runtime.call(call.step(blind.writing.get()));
     }
   }
 
@@ -112,35 +127,55 @@ final class OverwriteGuard {
   CompletableFuture<@Nullable Void> begin(Supplier<BlindWrite> arguments) {
     try {
       BlindWrite blind = arguments.get();
-      return mayErase() ? readAndBegin(blind) : runtime.begin(blind.write);
+      if (!canLackParts) {
+        return runtime.begin(blind.writing.get());
+      }
+      return forCaller(mayErase() ? readAndBegin(blind) : beginWithoutRead(blind));
     } catch (Throwable e) { // A codec runs the application's code.
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private CompletableFuture<@Nullable Void> beginWithoutRead(BlindWrite blind) {
+    Deadline deadline = Deadline.current();
+    Operation<@Nullable Void> write = withoutRead(blind);
+    return runtime
+        .begin(write)
+        .<@Nullable Void>thenCompose(
+            _ -> write.isWithheld() ? within(deadline, () -> readAndBegin(blind)) : write.future);
   }
 
   private CompletableFuture<@Nullable Void> readAndBegin(BlindWrite blind) {
     Deadline deadline = Deadline.current();
     ReadOperation read = blind.reading.get();
     CompoundCall call = runtime.beginCompound();
-    Supplier<CompletableFuture<@Nullable Void>> write = () -> runtime.begin(call.step(blind.write));
-    CompletableFuture<@Nullable Void> written =
-        runtime
-            .begin(call.step(read))
-            .handle((result, failure) -> {
-              if (failure == null) {
-                blind.check.accept(result);
-              } else if (!(failure instanceof UnreadableCellException)) {
-                throw new CompletionException(failure);
-              }
-              return write;
-            })
-            .<@Nullable Void>thenCompose(next ->
-                deadline == null ? next.get() : deadline.<@Nullable Void>callAsync(next::get));
-    // The caller gets a future of its own, because cancelling one would skip its action.
+    Supplier<CompletableFuture<@Nullable Void>> write =
+        () -> runtime.begin(call.step(blind.writing.get()));
+    return runtime
+        .begin(call.step(read))
+        .handle((result, failure) -> {
+          if (failure == null) {
+            blind.check.accept(result);
+          } else if (!(failure instanceof UnreadableCellException)) {
+            throw new CompletionException(failure);
+          }
+          return write;
+        })
+        .<@Nullable Void>thenCompose(next -> within(deadline, next))
+        .whenComplete((_, _) -> call.close());
+  }
+
+  private static CompletableFuture<@Nullable Void> within(
+      @Nullable Deadline deadline, Supplier<CompletableFuture<@Nullable Void>> step) {
+    return deadline == null ? step.get() : deadline.<@Nullable Void>callAsync(step::get);
+  }
+
+  /** Gives the caller a future of its own, because cancelling a stage would skip its action. */
+  private static CompletableFuture<@Nullable Void> forCaller(
+      CompletableFuture<@Nullable Void> stage) {
     CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
     CompletableFuture<?> _ =
-        written.whenComplete((_, failure) -> {
-          call.close();
+        stage.whenComplete((_, failure) -> {
           if (failure == null) {
             result.complete(null);
           } else {

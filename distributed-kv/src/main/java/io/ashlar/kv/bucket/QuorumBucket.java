@@ -131,14 +131,27 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
     try (CompoundCall call = access.runtime.beginCompound()) {
-      if (access.overwrites.mayErase()) {
-        requireReplaceable(call, entries.keySet());
-      }
+      Map<? extends K, ? extends V> rest =
+          access.overwrites.mayErase() ? entries : putWithoutReading(call, entries);
+      requireReplaceable(call, rest.keySet());
       try (CallWindow window = new CallWindow(access.runtime, call)) {
-        entries.forEach((key, value) ->
-            window.<@Nullable Void>add(() -> putting(key, value, timeToLive).write(), done -> {}));
+        rest.forEach((key, value) ->
+            window.<@Nullable Void>add(putting(key, value, timeToLive).writing(), _ -> {}));
       }
     }
+  }
+
+  /** Returns the entries that were withheld, because a new version of the type has appeared. */
+  private Map<K, V> putWithoutReading(CompoundCall call, Map<? extends K, ? extends V> entries) {
+    Map<K, V> withheld = new LinkedHashMap<>();
+    try (CallWindow window = new CallWindow(access.runtime, call)) {
+      entries.forEach((key, value) -> {
+        BlindWrite blind = putting(key, value, timeToLive);
+        window.<@Nullable Void>add(
+            () -> access.overwrites.withoutRead(blind), _ -> {}, () -> withheld.put(key, value));
+      });
+    }
+    return withheld;
   }
 
   private void requireReplaceable(CompoundCall call, Collection<? extends K> keys) {
@@ -163,8 +176,9 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   private BlindWrite putting(K key, V value, @Nullable Duration duration) {
     long millis = TimeToLive.millisOf(duration);
     byte[] encoded = access.key(key);
+    Cell cell = cellOf(value, millis);
     return new BlindWrite(
-        writing(encoded, cellOf(value, millis), millis),
+        () -> writing(encoded, cell, millis),
         () -> access.read(encoded, readQuorum),
         access.overwrites::requireReplaceable);
   }

@@ -96,29 +96,30 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   }
 
   private BlindWrite putting(K key, V value, Context context) {
-    SiblingWrite write = writing(key, access.value(value), context);
+    byte[] bytes = access.value(value);
     byte[] encoded = access.key(key);
+    KeyContext seen = parse(context, encoded);
     return new BlindWrite(
-        write,
+        () -> writing(encoded, bytes, seen),
         () -> access.read(encoded, readQuorum),
-        stored -> requireReplaceable(stored.cell(), write));
+        stored -> requireReplaceable(stored.cell(), seen));
   }
 
   /** Checks only the siblings that the write's context covers, because the others remain. */
-  private void requireReplaceable(@Nullable Cell stored, SiblingWrite write) {
-    for (byte[] payload : write.replacedIn(SiblingSet.of(stored), access.scanner.bound())) {
+  private void requireReplaceable(@Nullable Cell stored, KeyContext seen) {
+    for (byte[] payload : seen.replacedIn(SiblingSet.of(stored), access.scanner.bound())) {
       access.overwrites.requireReplaceable(Fields.input(payload));
     }
   }
 
   @Override
   public void delete(K key, Context context) {
-    access.runtime.call(writing(key, /* value= */ null, context));
+    access.runtime.call(deleting(key, context));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
-    return access.<@Nullable Void>begin(() -> writing(key, /* value= */ null, context));
+    return access.<@Nullable Void>begin(() -> deleting(key, context));
   }
 
   @Override
@@ -128,23 +129,26 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
       Cell cell = access.runtime.read(() -> call.step(access.read(encoded, readQuorum))).cell();
       Versions<V> current = versions(encoded, cell);
       V merged = merger.apply(current.values());
-      SiblingWrite write = writing(key, access.value(merged), current.context());
-      requireReplaceable(cell, write);
+      KeyContext seen = parse(current.context(), encoded);
+      SiblingWrite write = writing(encoded, access.value(merged), seen);
+      requireReplaceable(cell, seen);
       access.runtime.call(call.step(write));
       return merged;
     }
   }
 
-  private SiblingWrite writing(K key, byte @Nullable [] value, Context context) {
+  private SiblingWrite deleting(K key, Context context) {
     byte[] encoded = access.key(key);
+    return writing(encoded, /* value= */ null, parse(context, encoded));
+  }
+
+  private SiblingWrite writing(byte[] key, byte @Nullable [] value, KeyContext seen) {
     return new SiblingWrite(
-        access.runtime.coordinator(),
-        access.binding,
-        encoded,
-        KeyContext.parse(
-            Objects.requireNonNull(context, "context").token(), access.name(), encoded),
-        value,
-        writeQuorum);
+        access.runtime.coordinator(), access.binding, key, seen, value, writeQuorum);
+  }
+
+  private KeyContext parse(Context context, byte[] key) {
+    return KeyContext.parse(Objects.requireNonNull(context, "context").token(), access.name(), key);
   }
 
   @Override

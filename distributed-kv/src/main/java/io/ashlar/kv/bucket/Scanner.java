@@ -182,7 +182,7 @@ final class Scanner {
           return early;
         }
       }
-      return runtime.read(() -> call.step(scan(partition, after, quorum, options)));
+      return runtime.call(call.step(scan(partition, after, quorum, options)));
     }
 
     /** Requests the partitions that should fill the page. They share the memory of two pages. */

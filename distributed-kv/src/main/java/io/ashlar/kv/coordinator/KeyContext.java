@@ -7,6 +7,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The siblings that a read of one key has seen: the content of a context's token. Immutable. */
@@ -56,6 +57,11 @@ public final class KeyContext {
    */
   SiblingSet seenIn(Binding.Bound bound) {
     return origin == originOf(bound) ? seen : SiblingSet.EMPTY;
+  }
+
+  /** Returns the values of a set that a write with this context would replace. */
+  public List<byte[]> replacedIn(SiblingSet stored, Binding.Bound bound) {
+    return stored.valuesReplacedBy(seenIn(bound));
   }
 
   /** Returns this context as a URL-safe string with a checksum. */

@@ -3,6 +3,7 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.topology.BucketDefinition;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,8 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Null if this operation has a caller of its own. */
   @Nullable Sharers sharedBy;
 
+  private int maxTypeVersions = Integer.MAX_VALUE;
+  private boolean isWithheld;
   private Delivery delivery = Delivery.CALLBACK;
   private boolean isDone;
   private @Nullable T result;
@@ -143,6 +146,29 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Makes this call acquire in advance the memory that an earlier attempt has lacked. */
   public final void repeat(Operation<?> earlier) {
     spareBytes = Math.max(0, earlier.neededBytes - OVERHEAD_BYTES - size());
+  }
+
+  /**
+   * Makes a write end without effect if its bucket turns out to have more versions of its type than
+   * the caller has considered.
+   */
+  public final Operation<T> withheldBeyond(int typeVersions) {
+    maxTypeVersions = typeVersions;
+    return this;
+  }
+
+  /** Returns whether a write has ended because of {@link #withheldBeyond}. */
+  public final boolean isWithheld() {
+    return isWithheld;
+  }
+
+  /** Ends the call and returns true if {@link #withheldBeyond} applies, and it is not too late. */
+  final boolean tryWithhold(BucketDefinition bucket) {
+    isWithheld = bucket.values().size() > maxTypeVersions && !mayHaveWritten();
+    if (isWithheld) {
+      succeed(null);
+    }
+    return isWithheld;
   }
 
   /** Queues a blocking call that {@link #admit} has rejected. */

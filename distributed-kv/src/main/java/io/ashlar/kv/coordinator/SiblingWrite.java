@@ -6,9 +6,7 @@ import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.version.Cell;
-import io.ashlar.kv.version.SiblingSet;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +50,6 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
             ? null
             : ByteBuffer.allocate(VALUE_OFFSET + value.length).put(VALUE_OFFSET, value).array();
     this.writeQuorum = writeQuorum;
-  }
-
-  /** Returns the values of a set that this write would replace. Called by any thread. */
-  public List<byte[]> replacedIn(SiblingSet stored, Binding.Bound definition) {
-    return stored.valuesReplacedBy(context.seenIn(definition));
   }
 
   @Override

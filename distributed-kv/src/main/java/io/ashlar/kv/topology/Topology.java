@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param founders the initial members of a new generation of the group, until it has committed its
  *     first topology
  * @param version rises with each change
- * @param epoch rises when partitions move and when a node starts. A replica rejects calls of
- *     another epoch, so a quorum never mixes acknowledgements from before and after such an event
+ * @param epoch rises when partitions move, when a node starts, and when a bucket gets another
+ *     version of its type. A replica rejects calls of another epoch, so a quorum never mixes
+ *     acknowledgements from before and after such an event
  * @param layout the epoch in which partitions last began or ceased to move
  * @param lastId the last id of a member or a bucket
  * @param tables the replicas of each partition, by the replication factor of the buckets

@@ -221,6 +221,8 @@ public final class TopologyBuilder {
           "the values of %s have %d versions of their type already: copy them to a new bucket"
               .formatted(bucket.name(), MAX_TYPES));
     }
+    // A process that has missed this version must not go on overwriting values without a check.
+    hasNewEpoch |= types.size() > bucket.values().size() && !request.value().isMark();
     putBucket(bucket.withValues(types));
   }
 
