@@ -24,7 +24,7 @@ public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
 
   /** Creates the future of a call that waits from now on. */
   public QueuedFuture(Call<? extends CompletionStage<T>, ?> call) {
-    this.call = call;
+    this.call = TransactionFence.ofAsynchronousCaller().around(call);
     caller.context().beginWait();
   }
 

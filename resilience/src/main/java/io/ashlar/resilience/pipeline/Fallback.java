@@ -5,6 +5,7 @@ import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.TransactionFence;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -124,10 +125,12 @@ public final class Fallback<T extends @Nullable Object> {
       return stage.toCompletableFuture();
     }
     CarriedContext context = new CarriedContext(CallContext.current());
+    TransactionFence fence = TransactionFence.ofAsynchronousCaller();
     return new GuardFuture<T>() {
       @Override
       protected void onResult(@Nullable T value, @Nullable Throwable failure) {
-        Result<T> result = failure == null || isUnwanted() ? null : resultIn(context, failure);
+        Result<T> result =
+            failure == null || isUnwanted() ? null : resultIn(context, fence, failure);
         if (result == null) {
           deliver(value, failure);
         } else {
@@ -138,9 +141,11 @@ public final class Fallback<T extends @Nullable Object> {
   }
 
   @SuppressWarnings("NullAway") // the type argument allows null
-  private @Nullable Result<T> resultIn(CarriedContext context, Throwable failure) {
+  private @Nullable Result<T> resultIn(
+      CarriedContext context, TransactionFence fence, Throwable failure) {
     try {
-      return context.call(() -> resultFor(failure));
+      return context.call(
+          fence.<@Nullable Result<T>, RuntimeException>around(() -> resultFor(failure)));
     } catch (RuntimeException | Error noContext) {
       suppress(failure, noContext);
       return null;

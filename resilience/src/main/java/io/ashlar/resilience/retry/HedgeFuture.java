@@ -7,6 +7,7 @@ import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.TransactionFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +75,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
 
   HedgeFuture(Hedge hedge, Call<? extends CompletionStage<T>, ?> call) {
     this.hedge = hedge;
-    this.call = call;
+    this.call = TransactionFence.ofAsynchronousCaller().around(call);
     this.begin = hedge.ticker().getAsLong();
   }
 

@@ -5,6 +5,7 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.GuardFuture;
+import io.ashlar.resilience.call.TransactionFence;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -44,7 +45,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
       ScheduledExecutorService scheduler,
       long begin) {
     this.retry = retry;
-    this.call = call;
+    this.call = TransactionFence.ofAsynchronousCaller().around(call);
     this.caller = new CarriedContext(context);
     this.context = context;
     this.scheduler = scheduler;

@@ -16,6 +16,7 @@ import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.ExpiredLimits;
 import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
+import io.ashlar.resilience.call.TransactionFence;
 import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public final class TimeLimiter implements Guard {
   private static final Logger LOG = LoggerFactory.getLogger(TimeLimiter.class);
 
   private final String name;
+  private final String leavesTransaction;
   private final Duration limit;
   private final long limitNanos;
   private final @Nullable Executor executor;
@@ -88,6 +90,10 @@ public final class TimeLimiter implements Guard {
 
   TimeLimiter(TimeLimiterBuilder options) {
     this.name = options.name;
+    this.leavesTransaction =
+        "time limiter "
+            + name
+            + " makes this call in another thread, outside the caller's transaction, so a rollback would not undo it. Build the limiter with inCallerThread(), or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW";
     this.limit = options.limit;
     this.limitNanos = options.limit.toNanos();
     this.executor = options.executor;
@@ -146,7 +152,8 @@ public final class TimeLimiter implements Guard {
     long nanos = Waits.withinDeadline(limitNanos);
     return executor == null
         ? limited.callInline(call, nanos)
-        : limited.callInWorker(TransactionFence.around(call, name), nanos, executor);
+        : limited.callInWorker(
+            TransactionFence.ofCaller(leavesTransaction).around(call), nanos, executor);
   }
 
   @Override

@@ -7,15 +7,21 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Action;
+import io.ashlar.resilience.bulkhead.Bulkhead;
+import io.ashlar.resilience.pipeline.Fallback;
+import io.ashlar.resilience.retry.Retry;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceConfiguration;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -27,13 +33,16 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A call in the limiter's thread never commits beside its caller's Spring transaction. */
+/**
+ * A call that a guard moves to another thread never commits beside its caller's Spring transaction.
+ */
 @ParameterizedClass
 @EnumSource(TransactionFenceTest.Technology.class)
 class TransactionFenceTest {
@@ -206,6 +215,84 @@ class TransactionFenceTest {
         });
 
     assertThat(seen).containsExactly(List.of("debit"), List.of("debit"));
+  }
+
+  @Test
+  void transactionThatACallbackBeginsByHandIsFenced() {
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            TransactionStatus inner =
+                manager.getTransaction(new DefaultTransactionDefinition(PROPAGATION_REQUIRES_NEW));
+            try {
+              book("debit");
+              limiter.run(() -> JDBC.update("INSERT INTO bookings VALUES ('credit')"));
+            } finally {
+              manager.rollback(inner);
+            }
+          }
+        };
+
+    assertThatThrownBy(() ->
+            inTransaction(
+                PROPAGATION_REQUIRED,
+                () -> TransactionSynchronizationManager.registerSynchronization(callback)))
+        .hasMessageContaining("inCallerThread()");
+
+    assertThat(bookings()).isEmpty();
+  }
+
+  @Test
+  void asynchronousRetryIsFenced() {
+    assertLaterStepIsFenced(() ->
+        Retry.ofDefaults("credit")
+            .callAsync(() -> {
+              book("credit");
+              return CompletableFuture.failedFuture(new IOException("no confirmation"));
+            }));
+  }
+
+  @Test
+  void fallbackInAnotherThreadIsFenced() {
+    assertLaterStepIsFenced(() -> {
+      CompletableFuture<String> confirmation = new CompletableFuture<>();
+      CompletableFuture<String> result =
+          Fallback.<String>builder()
+              .to(_ -> {
+                book("credit");
+                return "booked";
+              })
+              .build()
+              .callAsync(() -> confirmation);
+      worker.execute(() -> confirmation.completeExceptionally(new IOException("no confirmation")));
+      return result;
+    });
+  }
+
+  @Test
+  void callThatHasWaitedForAPermitIsFenced() {
+    Bulkhead bulkhead = Bulkhead.builder(1).queue(1).maxWait(Duration.ofMinutes(1)).build();
+
+    assertLaterStepIsFenced(() -> {
+      CompletableFuture<String> first = new CompletableFuture<>();
+      CompletableFuture<String> _ = bulkhead.callAsync(() -> first);
+      CompletableFuture<String> second =
+          bulkhead.callAsync(() -> {
+            book("credit");
+            return CompletableFuture.completedFuture("booked");
+          });
+      worker.execute(() -> first.complete("done"));
+      return second;
+    });
+  }
+
+  private void assertLaterStepIsFenced(Supplier<CompletableFuture<?>> call) {
+    bookAndRollBack(() ->
+        assertThatThrownBy(call.get()::join)
+            .hasStackTraceContaining("moved this asynchronous call to another thread"));
+
+    assertThat(bookings()).isEmpty();
   }
 
   @Test

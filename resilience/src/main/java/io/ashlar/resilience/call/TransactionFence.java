@@ -1,12 +1,15 @@
-package io.ashlar.resilience.timeout;
+package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
 import jakarta.persistence.EntityManager;
+import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -29,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Spring is optional, so only the nested classes refer to it. Each is loaded only if the part of
  * Spring that it needs is present.
  */
-final class TransactionFence {
+public final class TransactionFence {
   private static final String SPRING = "org.springframework.";
   private static final boolean HAS_SPRING =
       tryRead(SPRING + "transaction.support.TransactionSynchronizationManager");
@@ -38,12 +41,44 @@ final class TransactionFence {
       tryRead("jakarta.persistence.EntityManager")
           && tryRead(SPRING + "orm.jpa.EntityManagerHolder");
 
-  private TransactionFence() {}
+  private static final TransactionFence NONE = new TransactionFence(Map.of(), "");
 
-  /** Prepares a call of the current thread, which the named limiter makes in another thread. */
-  static <T extends @Nullable Object, X extends Exception> Call<T, X> around(
-      Call<T, X> call, String limiter) {
-    return HAS_SPRING ? Resources.fence(call, limiter) : call;
+  /** The holders of the resources in the caller's transaction, by their keys. */
+  private final Map<Object, Object> holders;
+
+  private final String problem;
+  private final Thread caller = Thread.currentThread();
+
+  private TransactionFence(Map<Object, Object> holders, String problem) {
+    this.holders = holders;
+    this.problem = problem;
+  }
+
+  /**
+   * Returns the fence for the current thread's transaction.
+   *
+   * @param problem the message with which a use of the transaction's resources fails
+   */
+  public static TransactionFence ofCaller(String problem) {
+    Map<Object, Object> holders = HAS_SPRING ? Resources.inTransaction() : Map.of();
+    return holders.isEmpty() ? NONE : new TransactionFence(holders, problem);
+  }
+
+  /** Returns the fence for the later steps of the current thread's asynchronous call. */
+  public static TransactionFence ofAsynchronousCaller() {
+    return ofCaller(
+        "a retry, a hedge, a fallback or a wait for a permit has moved this asynchronous call to another thread, outside the caller's transaction, so a rollback would not undo it. Use the guard's blocking method, or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW");
+  }
+
+  /** Returns a call that any thread can make, any number of times. */
+  public <T extends @Nullable Object, X extends Exception> Call<T, X> around(Call<T, X> call) {
+    if (holders.isEmpty()) {
+      return call;
+    }
+    return () ->
+        Thread.currentThread().equals(caller)
+            ? call.call()
+            : Resources.callBehindFences(holders, problem, call);
   }
 
   private static boolean tryRead(String className) {
@@ -65,18 +100,13 @@ final class TransactionFence {
 
   /** The resources that Spring has bound to a thread. */
   private static final class Resources {
-    static <T extends @Nullable Object, X extends Exception> Call<T, X> fence(
-        Call<T, X> call, String limiter) {
+    static Map<Object, Object> inTransaction() {
       Map<Object, Object> bound = TransactionSynchronizationManager.getResourceMap();
       if (bound.isEmpty()) {
-        return call;
+        return Map.of();
       }
-      Map<Object, Fence> fences = new HashMap<>();
-      bound.forEach((key, holder) -> {
-        if (holder instanceof Fence) { // The caller runs under another time limiter.
-          fences.put(key, fenceFor(holder, limiter));
-        }
-      });
+      Map<Object, Object> holders = new HashMap<>(bound);
+      holders.values().removeIf(holder -> !(holder instanceof Fence)); // those of an outer guard
       if (TransactionSynchronizationManager.isActualTransactionActive()) {
         Map<Object, Object> enlisted = new HashMap<>(bound);
         enlisted.values().removeIf(holder -> !isInTransaction(holder));
@@ -85,11 +115,10 @@ final class TransactionFence {
         boolean isOnlyOne =
             enlisted.values().stream().map(Object::getClass).distinct().count() == enlisted.size();
         if (!isOnlyOne || mayRollBackWrites()) {
-          enlisted.forEach((key, holder) -> fences.put(key, fenceFor(holder, limiter)));
+          holders.putAll(enlisted);
         }
       }
-      Thread caller = Thread.currentThread();
-      return () -> Thread.currentThread().equals(caller) ? call.call() : callBehind(fences, call);
+      return holders;
     }
 
     /** Spring still reports an active transaction to the callbacks that follow its end. */
@@ -101,19 +130,23 @@ final class TransactionFence {
 
     /**
      * Only the stack shows this phase. A callback may also have begun a further transaction, which
-     * is recognized if it has used {@code @Transactional} or a {@code TransactionTemplate}.
+     * has frames of its own or, if it was begun by hand, has suspended that callback's
+     * registration.
      */
     private static boolean isAfterCommit() {
-      return StackWalker.getInstance()
-          .walk(frames ->
-              frames
-                  .filter(frame -> frame.getClassName().startsWith(SPRING + "transaction."))
-                  .map(StackWalker.StackFrame::getMethodName)
-                  .filter(
-                      Set.of("invokeAfterCommit", "execute", "invokeWithinTransaction")::contains)
-                  .findFirst())
-          .filter("invokeAfterCommit"::equals)
-          .isPresent();
+      List<StackFrame> frames =
+          StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(Stream::toList);
+      for (int i = 1; i < frames.size(); i++) {
+        String method = frames.get(i).getMethodName();
+        if (frames.get(i).getClassName().startsWith(SPRING + "transaction.")
+            && Set.of("invokeAfterCommit", "execute", "invokeWithinTransaction").contains(method)) {
+          Class<?> callback = frames.get(i - 1).getDeclaringClass();
+          return method.equals("invokeAfterCommit")
+              && TransactionSynchronizationManager.getSynchronizations().stream()
+                  .anyMatch(callback::isInstance);
+        }
+      }
+      return false;
     }
 
     /**
@@ -134,17 +167,22 @@ final class TransactionFence {
      * Each fence has its own return statement. For a conditional expression, the verifier would
      * load both classes to check their common superclass, and fail if one's library is absent.
      */
-    private static Fence fenceFor(Object holder, String limiter) {
+    private static Fence fenceFor(Object holder, String problem) {
       if (HAS_JDBC && JdbcFence.canReplace(holder)) {
-        return new JdbcFence(limiter);
+        return new JdbcFence(problem);
       } else if (HAS_JPA && JpaFence.canReplace(holder)) {
-        return new JpaFence(limiter);
+        return new JpaFence(problem);
       }
-      return new AnyFence(limiter);
+      return new AnyFence(problem);
     }
 
-    private static <T extends @Nullable Object, X extends Exception> T callBehind(
-        Map<Object, Fence> fences, Call<T, X> call) throws X, InterruptedException {
+    /** A thread that completes a future may be in a transaction of its own, which stays bound. */
+    static <T extends @Nullable Object, X extends Exception> T callBehindFences(
+        Map<Object, Object> holders, String problem, Call<T, X> call)
+        throws X, InterruptedException {
+      Map<Object, Fence> fences = new HashMap<>();
+      holders.forEach((key, holder) -> fences.put(key, fenceFor(holder, problem)));
+      fences.keySet().removeAll(TransactionSynchronizationManager.getResourceMap().keySet());
       fences.forEach(TransactionSynchronizationManager::bindResource);
       try {
         return call.call();
@@ -156,18 +194,15 @@ final class TransactionFence {
       }
     }
 
-    static RuntimeException violation(String limiter) {
-      return new IllegalTransactionStateException(
-          "time limiter "
-              + limiter
-              + " makes this call in another thread, outside the caller's transaction, so a rollback would not undo it. Build the limiter with inCallerThread(), or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW");
+    static RuntimeException violation(String problem) {
+      return new IllegalTransactionStateException(problem);
     }
   }
 
   private static final class JdbcFence extends ConnectionHolder implements Fence {
-    JdbcFence(String limiter) {
+    JdbcFence(String problem) {
       super(() -> {
-        throw Resources.violation(limiter);
+        throw Resources.violation(problem);
       });
       setTransactionActive(true);
     }
@@ -188,8 +223,8 @@ final class TransactionFence {
   }
 
   private static final class JpaFence extends EntityManagerHolder implements Fence {
-    JpaFence(String limiter) {
-      super(failingEntityManager(limiter));
+    JpaFence(String problem) {
+      super(failingEntityManager(problem));
       setTransactionActive(true);
       setSynchronizedWithTransaction(true);
     }
@@ -203,8 +238,8 @@ final class TransactionFence {
     }
 
     /** Returns an entity manager that Spring can log, but that cannot be used. */
-    private static EntityManager failingEntityManager(String limiter) {
-      String description = "the fence of time limiter " + limiter;
+    private static EntityManager failingEntityManager(String problem) {
+      String description = "the fence of another thread's transaction";
       return (EntityManager)
           Proxy.newProxyInstance(
               EntityManager.class.getClassLoader(),
@@ -213,7 +248,7 @@ final class TransactionFence {
                 if (method.getDeclaringClass() == Object.class) {
                   return method.invoke(description, arguments);
                 }
-                throw Resources.violation(limiter);
+                throw Resources.violation(problem);
               });
     }
   }
@@ -223,11 +258,11 @@ final class TransactionFence {
    * is void at each lookup, so this fence also stops a transaction of the call's own.
    */
   private static final class AnyFence extends ResourceHolderSupport implements Fence {
-    private final String limiter;
+    private final String problem;
     private boolean isLifted;
 
-    AnyFence(String limiter) {
-      this.limiter = limiter;
+    AnyFence(String problem) {
+      this.problem = problem;
     }
 
     @Override
@@ -238,7 +273,7 @@ final class TransactionFence {
     @Override
     public boolean isVoid() {
       if (!isLifted) {
-        throw Resources.violation(limiter);
+        throw Resources.violation(problem);
       }
       return true;
     }
