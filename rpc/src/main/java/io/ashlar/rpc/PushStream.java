@@ -21,7 +21,8 @@ import io.ashlar.rpc.stream.PushQueue;
  * <ul>
  *   <li>with {@link StatusCode#ABORTED} after the buffered events, if the capacity was exceeded;
  *   <li>with {@link StatusCode#RESOURCE_EXHAUSTED} if an event can never fit the server's memory
- *       budget. An event that only has to wait for that memory does so;
+ *       budget, or if the subscriber holds memory for which other events have waited some seconds.
+ *       An event that only has to wait for that memory does so;
  *   <li>with {@link StatusCode#UNAVAILABLE} as soon as the server begins to close, unless the
  *       stream was {@linkplain #complete completed} before;
  *   <li>with {@link StatusCode#DEADLINE_EXCEEDED} if it is quiet for the client's {@link

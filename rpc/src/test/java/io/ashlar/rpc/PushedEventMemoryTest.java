@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -154,7 +155,27 @@ class PushedEventMemoryTest {
     assertThat(healthy.next()).hasSize(300_000);
     assertThatThrownBy(
             () -> stalled.forEach(events -> IntStream.range(0, 8).forEach(_ -> events.next())))
-        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "has stopped reading");
+        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "reads too slowly");
+  }
+
+  @Test
+  @Tag("long")
+  void fullShareOfOneConnectionEndsNoSlowSubscriptionOfAnother() {
+    CloseableIterator<byte[]> slow = subscribe(connect(), 1).getFirst();
+    for (int event = 0; event < 8; event++) {
+      pushToAll(40_000);
+    }
+    open.clear();
+    subscribe(feed, 45);
+    AtomicInteger ended = new AtomicInteger();
+    open.forEach(events -> events.onClose(ended::incrementAndGet));
+
+    for (int event = 0; event < 8; event++) {
+      pushToAll(40_000);
+    }
+
+    eventually(() -> assertThat(ended).hasPositiveValue());
+    assertThat(Stream.generate(slow::next).limit(8)).allMatch(event -> event.length == 40_000);
   }
 
   @Test

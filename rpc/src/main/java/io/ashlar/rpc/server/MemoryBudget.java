@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscriber that stalls keeps the rest of an encoded event, and enough of them would make all
  * others wait for good. While events wait, the budget therefore checks its subscriptions at
  * intervals, and ends those that hold an event and have made no progress since the previous check.
+ * It spares them if their memory would help no waiting event, because those only lack their own
+ * connection's share.
  *
  * <p>The lock of the budget guards the queues, and is taken before that of a reservation.
  */
@@ -101,6 +103,8 @@ public final class MemoryBudget {
   }
 
   private void endStalledSubscriptions(ScheduledExecutorService thread) {
+    Set<Account> waiting;
+    boolean isFull;
     synchronized (this) {
       isCheckScheduled = false;
       if (!hasWaitingEvents) {
@@ -108,10 +112,13 @@ public final class MemoryBudget {
         return;
       }
       scheduleCheck(thread);
+      waiting = Set.copyOf(waitingAccounts);
+      isFull = waiting.stream().anyMatch(Account::waitsForOthers);
     }
     for (Reservation subscription : subscriptions) {
       Owner owner = subscription.owner;
-      if (subscription.isStillStalled() && owner != null) {
+      boolean isInTheWay = isFull || waiting.contains(subscription.account);
+      if (subscription.isStillStalled() && isInTheWay && owner != null) {
         owner.thread.execute(owner.end);
       }
     }
@@ -161,6 +168,11 @@ public final class MemoryBudget {
     return Math.min(bytes, limit / 3);
   }
 
+  /** Returns the memory that is kept for connections that hold little. */
+  private long reserve() {
+    return limit / 8;
+  }
+
   private boolean mayUseReserve(long heldBytes) {
     return heldBytes <= limit / 64;
   }
@@ -187,6 +199,12 @@ public final class MemoryBudget {
       return fits(held.get() + bytes, used.get() + bytes, /* margin= */ 0);
     }
 
+    /** Returns whether the oldest event lacks the server's memory, and not only its own share. */
+    private boolean waitsForOthers() {
+      long bytes = countedPartOf(waiting.firstEntry().getValue().bytes);
+      return used.get() + bytes + margin() > limit - reserve();
+    }
+
     private boolean leavesMargin(long margin) {
       return fits(held.get(), used.get(), margin);
     }
@@ -202,9 +220,8 @@ public final class MemoryBudget {
 
     private boolean fits(long own, long total, long margin) {
       long maxPerConnection = limit / 2;
-      long reserve = limit / 8;
       return own + margin <= maxPerConnection
-          && total + margin <= (mayUseReserve(own) ? limit : limit - reserve);
+          && total + margin <= (mayUseReserve(own) ? limit : limit - reserve());
     }
   }
 

@@ -36,7 +36,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   private static final Failure STALLED =
       Failure.of(
           StatusCode.RESOURCE_EXHAUSTED,
-          "the subscriber has stopped reading, and other events need the memory (maxBufferedBytes) of the server",
+          "the subscriber reads too slowly, and other events need the memory (maxBufferedBytes) of the server",
           null);
 
   private static final Failure SERVER_CLOSING =

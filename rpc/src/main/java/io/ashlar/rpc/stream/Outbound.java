@@ -454,9 +454,8 @@ public final class Outbound {
     batch.skip(length);
     sent += length;
     sending = batch.remaining() > 0 ? batch : null;
-    if (sending == null) {
-      quota.release(batch.array().length);
-    }
+    // A release of nothing still shows progress, so a large event on a slow link is not stalled.
+    quota.release(sending == null ? batch.array().length : 0);
     return piece;
   }
 
