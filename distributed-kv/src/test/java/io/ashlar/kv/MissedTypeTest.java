@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,28 @@ class MissedTypeTest {
     replace(write, older);
 
     assertThat(read(newer)).isEqualTo(new Newer(2, 0));
+  }
+
+  /** The node forwards the write to itself, where nothing shows yet that its epoch is over. */
+  @Test
+  void proposerThatWasPausedIsCheckedToo() {
+    List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key " + i).toList();
+    Bucket<String, Older> older = Write.CONDITIONAL_PUT.open(store("n2"), Older.class);
+    await("n2", older, bucket -> bucket.getAsync(KEY));
+    script.simulation.node("n2").pause();
+    List<CompletableFuture<Void>> puts =
+        keys.stream()
+            .map(key -> script.nodes.begin("n2", _ -> older.putAsync(key, REPLACEMENT)))
+            .toList();
+    script.runFor(1_500);
+    Bucket<String, Newer> newer = Write.CONDITIONAL_PUT.open(store("n0"), Newer.class);
+    keys.forEach(key -> await("n0", newer, bucket -> bucket.putAsync(key, WITH_FEE)));
+
+    script.simulation.node("n2").resume();
+    script.runFor(5_000);
+
+    assertThat(puts)
+        .allSatisfy(put -> assertThatThrownBy(put::join).hasMessageContaining("erase fee"));
   }
 
   /** The context reaches the older release through a browser, and not through a read of its own. */

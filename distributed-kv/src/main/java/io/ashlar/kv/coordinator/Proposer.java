@@ -156,7 +156,14 @@ final class Proposer {
       long turnaroundNanos = reservations.turnaroundOf(key, sender, swap, coordinator.now);
       ForwardedCall call =
           new ForwardedCall(
-              sender, request.call, request.topologyVersion(), key, swap, bytes, turnaroundNanos);
+              sender,
+              request.call,
+              request.topologyVersion(),
+              epoch,
+              key,
+              swap,
+              bytes,
+              turnaroundNanos);
       List<ForwardedCall> released = reservations.releaseFor(call, coordinator.now);
       dispatch(call);
       released.forEach(this::dispatch);
