@@ -341,7 +341,9 @@ public final class MemoryBudget {
         add(-fewer);
         isStalled = false;
       }
-      serveWaitingEvents();
+      if (fewer > 0) {
+        serveWaitingEvents();
+      }
     }
 
     /** Releases everything, and drops a waiting event. Further reservations fail. */

@@ -454,8 +454,11 @@ public final class Outbound {
     batch.skip(length);
     sent += length;
     sending = batch.remaining() > 0 ? batch : null;
-    // A release of nothing still shows progress, so a large event on a slow link is not stalled.
-    quota.release(sending == null ? batch.array().length : 0);
+    if (sending == null) {
+      quota.release(batch.array().length);
+    } else if (sent % FrameLayout.FRAGMENT < length) {
+      quota.release(0); // Each fragment's worth is progress, so a slow link is not a stalled one.
+    }
     return piece;
   }
 
