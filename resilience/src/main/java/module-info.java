@@ -29,7 +29,8 @@ module io.ashlar.resilience {
       io.ashlar.kv,
       io.ashlar.loadbalancer,
       io.ashlar.resilience.redis,
-      io.ashlar.rpc;
+      io.ashlar.rpc,
+      io.ashlar.spring;
   exports io.ashlar.resilience.concurrent to
       io.ashlar.coordination,
       io.ashlar.kv,

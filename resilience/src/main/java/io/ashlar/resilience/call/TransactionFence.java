@@ -1,21 +1,25 @@
 package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.FailureKind;
 import jakarta.persistence.EntityManager;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.ResourceHolder;
 import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -41,17 +45,28 @@ public final class TransactionFence {
       tryRead("jakarta.persistence.EntityManager")
           && tryRead(SPRING + "orm.jpa.EntityManagerHolder");
 
-  private static final TransactionFence NONE = new TransactionFence(Map.of(), "");
+  private static final BooleanSupplier NEVER = () -> false;
+  private static final TransactionFence NONE =
+      new TransactionFence(Map.of(), NEVER, "", /* caller= */ null);
 
   /** The holders of the resources in the caller's transaction, by their keys. */
   private final Map<Object, Object> holders;
 
-  private final String problem;
-  private final Thread caller = Thread.currentThread();
+  /** After the caller's commit, there is no transaction left from which a write could escape. */
+  private final BooleanSupplier isCommitted;
 
-  private TransactionFence(Map<Object, Object> holders, String problem) {
+  private final String problem;
+  private final @Nullable Thread caller;
+
+  private TransactionFence(
+      Map<Object, Object> holders,
+      BooleanSupplier isCommitted,
+      String problem,
+      @Nullable Thread caller) {
     this.holders = holders;
+    this.isCommitted = isCommitted;
     this.problem = problem;
+    this.caller = caller;
   }
 
   /**
@@ -60,14 +75,13 @@ public final class TransactionFence {
    * @param problem the message with which a use of the transaction's resources fails
    */
   public static TransactionFence ofCaller(String problem) {
-    Map<Object, Object> holders = HAS_SPRING ? Resources.inTransaction() : Map.of();
-    return holders.isEmpty() ? NONE : new TransactionFence(holders, problem);
+    return HAS_SPRING ? Resources.capture(problem) : NONE;
   }
 
   /** Returns the fence for the later steps of the current thread's asynchronous call. */
   public static TransactionFence ofAsynchronousCaller() {
     return ofCaller(
-        "a retry, a hedge, a fallback or a wait for a permit has moved this asynchronous call to another thread, outside the caller's transaction, so a rollback would not undo it. Use the guard's blocking method, or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW");
+        "a retry, a hedge, a fallback or a wait for a permit has moved this asynchronous call to another thread, outside the caller's transaction, so a rollback would not undo it. Make a blocking call, or begin the transaction inside the call instead of around it, or give the call its own with REQUIRES_NEW");
   }
 
   /** Returns a call that any thread can make, any number of times. */
@@ -75,10 +89,31 @@ public final class TransactionFence {
     if (holders.isEmpty()) {
       return call;
     }
-    return () ->
-        Thread.currentThread().equals(caller)
-            ? call.call()
-            : Resources.callBehindFences(holders, problem, call);
+    return () -> {
+      Runnable lift = erect();
+      try {
+        return call.call();
+      } finally {
+        lift.run();
+      }
+    };
+  }
+
+  /** Takes a step of the call in the current thread. */
+  public <T extends @Nullable Object> T supply(Supplier<T> step) {
+    Runnable lift = erect();
+    try {
+      return step.get();
+    } finally {
+      lift.run();
+    }
+  }
+
+  /** Fences the current thread if that is needed, and returns the action that undoes it. */
+  private Runnable erect() {
+    boolean isNeeded =
+        !holders.isEmpty() && !Thread.currentThread().equals(caller) && !isCommitted.getAsBoolean();
+    return isNeeded ? Resources.bindFences(this) : () -> {};
   }
 
   private static boolean tryRead(String className) {
@@ -94,19 +129,32 @@ public final class TransactionFence {
 
   /** Stands in for a resource of the caller's transaction. */
   private interface Fence {
+    TransactionFence origin();
+
     /** Disables this fence, so that Spring can unbind it. */
     default void lift() {}
   }
 
   /** The resources that Spring has bound to a thread. */
   private static final class Resources {
-    static Map<Object, Object> inTransaction() {
+    static {
+      // A repetition would be refused again, and the refusal says nothing about the service.
+      FailureKind.register(Violation.class, _ -> FailureKind.ABANDONED);
+    }
+
+    static TransactionFence capture(String problem) {
       Map<Object, Object> bound = TransactionSynchronizationManager.getResourceMap();
       if (bound.isEmpty()) {
-        return Map.of();
+        return NONE;
       }
-      Map<Object, Object> holders = new HashMap<>(bound);
-      holders.values().removeIf(holder -> !(holder instanceof Fence)); // those of an outer guard
+      Map<Object, Object> holders = new HashMap<>();
+      Set<BooleanSupplier> commits = new HashSet<>();
+      bound.forEach((key, holder) -> {
+        if (holder instanceof Fence outer) { // The caller runs under another guard.
+          holders.put(key, holder);
+          commits.add(outer.origin().isCommitted);
+        }
+      });
       if (TransactionSynchronizationManager.isActualTransactionActive()) {
         Map<Object, Object> enlisted = new HashMap<>(bound);
         enlisted.values().removeIf(holder -> !isInTransaction(holder));
@@ -116,9 +164,11 @@ public final class TransactionFence {
             enlisted.values().stream().map(Object::getClass).distinct().count() == enlisted.size();
         if (!isOnlyOne || mayRollBackWrites()) {
           holders.putAll(enlisted);
+          commits.add(isOnlyOne ? Completion.ofCurrentTransaction() : NEVER);
         }
       }
-      return holders;
+      BooleanSupplier isCommitted = () -> commits.stream().allMatch(BooleanSupplier::getAsBoolean);
+      return new TransactionFence(holders, isCommitted, problem, Thread.currentThread());
     }
 
     /** Spring still reports an active transaction to the callbacks that follow its end. */
@@ -134,19 +184,27 @@ public final class TransactionFence {
      * registration.
      */
     private static boolean isAfterCommit() {
-      List<StackFrame> frames =
-          StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(Stream::toList);
-      for (int i = 1; i < frames.size(); i++) {
-        String method = frames.get(i).getMethodName();
-        if (frames.get(i).getClassName().startsWith(SPRING + "transaction.")
-            && Set.of("invokeAfterCommit", "execute", "invokeWithinTransaction").contains(method)) {
-          Class<?> callback = frames.get(i - 1).getDeclaringClass();
-          return method.equals("invokeAfterCommit")
-              && TransactionSynchronizationManager.getSynchronizations().stream()
-                  .anyMatch(callback::isInstance);
-        }
-      }
-      return false;
+      return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+          .walk(frames ->
+              frames
+                  .gather(Gatherers.windowSliding(2))
+                  .filter(calleeAndCaller -> beginsAPhase(calleeAndCaller.getLast()))
+                  .findFirst())
+          .filter(calleeAndCaller ->
+              calleeAndCaller.getLast().getMethodName().equals("invokeAfterCommit")
+                  && isRegistered(calleeAndCaller.getFirst().getDeclaringClass()))
+          .isPresent();
+    }
+
+    private static boolean beginsAPhase(StackFrame frame) {
+      return frame.getClassName().startsWith(SPRING + "transaction.")
+          && Set.of("invokeAfterCommit", "execute", "invokeWithinTransaction")
+              .contains(frame.getMethodName());
+    }
+
+    private static boolean isRegistered(Class<?> callback) {
+      return TransactionSynchronizationManager.getSynchronizations().stream()
+          .anyMatch(callback::isInstance);
     }
 
     /**
@@ -167,44 +225,78 @@ public final class TransactionFence {
      * Each fence has its own return statement. For a conditional expression, the verifier would
      * load both classes to check their common superclass, and fail if one's library is absent.
      */
-    private static Fence fenceFor(Object holder, String problem) {
+    private static Fence fenceFor(Object holder, TransactionFence origin) {
       if (HAS_JDBC && JdbcFence.canReplace(holder)) {
-        return new JdbcFence(problem);
+        return new JdbcFence(origin);
       } else if (HAS_JPA && JpaFence.canReplace(holder)) {
-        return new JpaFence(problem);
+        return new JpaFence(origin);
       }
-      return new AnyFence(problem);
+      return new AnyFence(origin);
     }
 
     /** A thread that completes a future may be in a transaction of its own, which stays bound. */
-    static <T extends @Nullable Object, X extends Exception> T callBehindFences(
-        Map<Object, Object> holders, String problem, Call<T, X> call)
-        throws X, InterruptedException {
+    static Runnable bindFences(TransactionFence origin) {
       Map<Object, Fence> fences = new HashMap<>();
-      holders.forEach((key, holder) -> fences.put(key, fenceFor(holder, problem)));
+      origin.holders.forEach((key, holder) -> fences.put(key, fenceFor(holder, origin)));
       fences.keySet().removeAll(TransactionSynchronizationManager.getResourceMap().keySet());
       fences.forEach(TransactionSynchronizationManager::bindResource);
-      try {
-        return call.call();
-      } finally {
-        fences.forEach((key, fence) -> {
-          fence.lift();
-          TransactionSynchronizationManager.unbindResourceIfPossible(key);
-        });
+      return () ->
+          fences.forEach((key, fence) -> {
+            fence.lift();
+            TransactionSynchronizationManager.unbindResourceIfPossible(key);
+          });
+    }
+  }
+
+  private static final class Violation extends IllegalTransactionStateException {
+    private static final long serialVersionUID = 1L;
+
+    Violation(TransactionFence origin) {
+      super(origin.problem);
+    }
+  }
+
+  /** Tells other threads whether a transaction has been committed. */
+  private static final class Completion implements TransactionSynchronization, BooleanSupplier {
+    private volatile boolean isCommitted;
+
+    /** Registers only one for each transaction, however many calls that makes. */
+    static BooleanSupplier ofCurrentTransaction() {
+      for (Object registered : TransactionSynchronizationManager.getSynchronizations()) {
+        if (registered instanceof Completion completion) {
+          return completion;
+        }
       }
+      Completion completion = new Completion();
+      TransactionSynchronizationManager.registerSynchronization(completion);
+      return completion;
     }
 
-    static RuntimeException violation(String problem) {
-      return new IllegalTransactionStateException(problem);
+    @Override
+    public void afterCommit() {
+      isCommitted = true;
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      return isCommitted;
     }
   }
 
   private static final class JdbcFence extends ConnectionHolder implements Fence {
-    JdbcFence(String problem) {
+    private final TransactionFence origin;
+
+    JdbcFence(TransactionFence origin) {
       super(() -> {
-        throw Resources.violation(problem);
+        throw new Violation(origin);
       });
+      this.origin = origin;
       setTransactionActive(true);
+    }
+
+    @Override
+    public TransactionFence origin() {
+      return origin;
     }
 
     static boolean canReplace(Object holder) {
@@ -223,10 +315,18 @@ public final class TransactionFence {
   }
 
   private static final class JpaFence extends EntityManagerHolder implements Fence {
-    JpaFence(String problem) {
-      super(failingEntityManager(problem));
+    private final TransactionFence origin;
+
+    JpaFence(TransactionFence origin) {
+      super(failingEntityManager(origin));
+      this.origin = origin;
       setTransactionActive(true);
       setSynchronizedWithTransaction(true);
+    }
+
+    @Override
+    public TransactionFence origin() {
+      return origin;
     }
 
     static boolean canReplace(Object holder) {
@@ -238,7 +338,7 @@ public final class TransactionFence {
     }
 
     /** Returns an entity manager that Spring can log, but that cannot be used. */
-    private static EntityManager failingEntityManager(String problem) {
+    private static EntityManager failingEntityManager(TransactionFence origin) {
       String description = "the fence of another thread's transaction";
       return (EntityManager)
           Proxy.newProxyInstance(
@@ -248,7 +348,7 @@ public final class TransactionFence {
                 if (method.getDeclaringClass() == Object.class) {
                   return method.invoke(description, arguments);
                 }
-                throw Resources.violation(problem);
+                throw new Violation(origin);
               });
     }
   }
@@ -258,11 +358,16 @@ public final class TransactionFence {
    * is void at each lookup, so this fence also stops a transaction of the call's own.
    */
   private static final class AnyFence extends ResourceHolderSupport implements Fence {
-    private final String problem;
+    private final TransactionFence origin;
     private boolean isLifted;
 
-    AnyFence(String problem) {
-      this.problem = problem;
+    AnyFence(TransactionFence origin) {
+      this.origin = origin;
+    }
+
+    @Override
+    public TransactionFence origin() {
+      return origin;
     }
 
     @Override
@@ -273,7 +378,7 @@ public final class TransactionFence {
     @Override
     public boolean isVoid() {
       if (!isLifted) {
-        throw Resources.violation(problem);
+        throw new Violation(origin);
       }
       return true;
     }

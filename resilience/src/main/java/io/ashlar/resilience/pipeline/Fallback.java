@@ -144,8 +144,7 @@ public final class Fallback<T extends @Nullable Object> {
   private @Nullable Result<T> resultIn(
       CarriedContext context, TransactionFence fence, Throwable failure) {
     try {
-      return context.call(
-          fence.<@Nullable Result<T>, RuntimeException>around(() -> resultFor(failure)));
+      return context.call(() -> fence.<@Nullable Result<T>>supply(() -> resultFor(failure)));
     } catch (RuntimeException | Error noContext) {
       suppress(failure, noContext);
       return null;

@@ -7,6 +7,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 
 import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Action;
+import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.pipeline.Fallback;
 import io.ashlar.resilience.retry.Retry;
@@ -285,6 +286,29 @@ class TransactionFenceTest {
       worker.execute(() -> first.complete("done"));
       return second;
     });
+  }
+
+  @Test
+  void refusalIsNotRetriedAndDoesNotCountAgainstTheService() {
+    assertThatThrownBy(() -> bookAndRollBack(() -> limiter.run(() -> book("credit"))))
+        .extracting(FailureKind::of)
+        .isEqualTo(FailureKind.ABANDONED);
+  }
+
+  @Test
+  void stepThatBeginsAfterTheCommitIsNotFenced() {
+    CompletableFuture<List<String>> confirmation = new CompletableFuture<>();
+    Fallback<List<String>> fallback = Fallback.<List<String>>builder().to(_ -> bookings()).build();
+
+    CompletableFuture<List<String>> result =
+        new TransactionTemplate(manager)
+            .execute(_ -> {
+              book("debit");
+              return fallback.callAsync(() -> confirmation);
+            });
+    worker.execute(() -> confirmation.completeExceptionally(new IOException("no confirmation")));
+
+    assertThat(result.join()).containsExactly("debit");
   }
 
   private void assertLaterStepIsFenced(Supplier<CompletableFuture<?>> call) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.call.TransactionFence;
 import io.ashlar.spring.Guarded;
 import io.ashlar.spring.config.Keys;
 import java.lang.reflect.Method;
@@ -178,18 +179,24 @@ final class GuardedMethod {
     if (fallbacks == null) {
       return guarded;
     }
+    TransactionFence fence = TransactionFence.ofAsynchronousCaller();
     CompletableFuture<Object> recovered =
-        guarded.exceptionallyCompose(failure -> {
-          try {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            return (CompletionStage<Object>) recover(invocation, cause);
-          } catch (Throwable unhandled) {
-            return failedFuture(unhandled);
-          }
-        });
+        guarded.exceptionallyCompose(
+            failure -> fence.supply(() -> recoverLater(invocation, failure)));
     // A caller that cancels stops the retries.
     CompletableFuture<Boolean> _ = recovered.handle((result, failure) -> guarded.cancel(false));
     return recovered;
+  }
+
+  @SuppressWarnings("unchecked") // the fallback's return type was checked
+  private CompletionStage<Object> recoverLater(
+      ProxyMethodInvocation invocation, Throwable failure) {
+    try {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      return (CompletionStage<Object>) recover(invocation, cause);
+    } catch (Throwable unhandled) {
+      return failedFuture(unhandled);
+    }
   }
 
   /**

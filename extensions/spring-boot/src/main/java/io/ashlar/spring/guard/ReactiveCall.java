@@ -1,5 +1,6 @@
 package io.ashlar.spring.guard;
 
+import io.ashlar.resilience.call.TransactionFence;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -26,10 +27,12 @@ record ReactiveCall(
   }
 
   Object mono() {
-    return Mono.deferContextual(context ->
-        Mono.fromFuture(
-                guard.apply(() -> ((Mono<Object>) method.get()).contextWrite(context).toFuture()))
-            .onErrorResume(failure -> Mono.from(recover(failure))));
+    return Mono.deferContextual(context -> {
+      TransactionFence fence = TransactionFence.ofAsynchronousCaller();
+      return Mono.fromFuture(
+              guard.apply(() -> ((Mono<Object>) method.get()).contextWrite(context).toFuture()))
+          .onErrorResume(failure -> Mono.from(fence.supply(() -> recover(failure))));
+    });
   }
 
   private Publisher<Object> recover(Throwable failure) {
