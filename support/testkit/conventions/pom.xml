@@ -60,6 +60,16 @@
       <artifactId>jackson-databind</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-params</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -74,6 +84,10 @@
             <!-- Need servers. The sample tests of other modules run them. -->
             <exclude>io/ashlar/conventions/PostgresDump.class</exclude>
             <exclude>io/ashlar/conventions/RedisDump.class</exclude>
+            <!-- The contract tests of other modules run these. -->
+            <exclude>io/ashlar/conventions/AnyThreadContract.class</exclude>
+            <exclude>io/ashlar/conventions/BlockingCall*.class</exclude>
+            <exclude>io/ashlar/conventions/Subject*.class</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -1,5 +1,6 @@
 package io.ashlar.contracts.threads;
 
+import static io.ashlar.conventions.BlockingCall.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,9 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.redis.CacheCodec;
 import io.ashlar.cache.redis.RedisStore;
 import io.ashlar.cache.redis.TieredCache;
+import io.ashlar.conventions.BlockingCall;
+import io.ashlar.conventions.BlockingCall.Waiting;
+import io.ashlar.conventions.Subject;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
@@ -42,7 +46,6 @@ import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.redis.RedisServer;
 import io.lettuce.core.RedisClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +55,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 
@@ -136,11 +138,11 @@ enum Library {
     subject.call = key -> balancer.call(_ -> key);
   }),
   TIME_LIMITER((subject, _) -> {
-    TimeLimiter limiter = TimeLimiter.of(patience());
+    TimeLimiter limiter = TimeLimiter.of(PATIENCE);
     subject.call = key -> limiter.call(() -> subject.respond(key));
   }),
   BULKHEAD((subject, _) -> {
-    Bulkhead bulkhead = Bulkhead.builder(1).maxWait(patience()).queue(10_000).build();
+    Bulkhead bulkhead = Bulkhead.builder(1).maxWait(PATIENCE).queue(10_000).build();
     subject.call = key -> bulkhead.call(() -> key);
     subject.onHang = bulkhead::acquire;
     subject.onRecovery = bulkhead::release;
@@ -148,7 +150,7 @@ enum Library {
   RETRY((subject, _) -> {
     Retry retry =
         Retry.builder()
-            .backoff((_, _, _) -> subject.hangs() ? patience().toNanos() : 1_000)
+            .backoff((_, _, _) -> subject.hangs() ? PATIENCE.toNanos() : 1_000)
             .withoutBudget()
             .retryIfResult(_ -> true)
             .build();
@@ -179,19 +181,17 @@ enum Library {
         RaftNode.builder(peers(subject, members))
             .inMemory()
             .stateMachine(new MapStateMachine())
-            .timeout(patience())
+            .timeout(PATIENCE)
             .serveClients()
             .build());
     RaftClient client =
-        subject.own(RaftClient.builder(Cluster.ofClient(members)).timeout(patience()).build());
+        subject.own(RaftClient.builder(Cluster.ofClient(members)).timeout(PATIENCE).build());
     ReplicatedMap map = subject.own(ReplicatedMap.of(client));
     subject.call = key -> map.put("key " + key, new byte[1]);
   }),
   DISTRIBUTED_LOCK((subject, _) -> {
     CoordinationOptions options =
-        CoordinationOptions.ofDefaults()
-            .withTimeToLive(Duration.ofHours(1))
-            .withTimeout(patience());
+        CoordinationOptions.ofDefaults().withTimeToLive(Duration.ofHours(1)).withTimeout(PATIENCE);
     Coordinator coordinator = subject.own(RaftCoordinator.of(replicatedMap(subject), options));
     subject.call = key -> coordinator.lock("lock " + key % 50).acquire().close();
   }),
@@ -232,7 +232,7 @@ enum Library {
         subject.own(
             RedisStore.builder(redis(subject).uri())
                 .prefix("numbers:")
-                .timeout(patience())
+                .timeout(PATIENCE)
                 .connect());
     TieredCache<Integer, Integer> cache =
         subject.own(TieredCache.of(Cache.builder().maximumSize(10), store, new Decimals()));
@@ -249,7 +249,7 @@ enum Library {
                 redis.connect().async(),
                 "logins",
                 Limit.slidingLog(Rate.of(3, Duration.ofHours(1))))
-            .maxWait(patience())
+            .maxWait(PATIENCE)
             .rejectWhileUnavailable()
             .build();
     subject.call = key -> assertThat(limiter.tryAcquire("user " + key)).isTrue();
@@ -277,39 +277,25 @@ enum Library {
   private static final Semaphore STREAMS = new Semaphore(400);
 
   @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
-  private final BiConsumer<Subject, Path> setUp;
+  private final BlockingCall.SetUp setUp;
 
-  Library(BiConsumer<Subject, Path> setUp) {
+  Library(BlockingCall.SetUp setUp) {
     this.setUp = setUp;
   }
 
-  /** Starts an instance, and makes a first call. */
-  Subject open(Path directory) {
-    Subject subject = new Subject();
-    try {
-      setUp.accept(subject, directory);
-      subject.call.accept(Integer.MAX_VALUE);
-      return subject;
-    } catch (RuntimeException | Error e) {
-      subject.close();
-      throw e;
-    }
-  }
-
-  /**
-   * Returns false for the stores, which wait only for the disk, and for the balancer, which never
-   * waits.
-   */
-  boolean canHang() {
-    return this != LSM_STORE && this != BTREE_STORE && this != LOAD_BALANCER;
+  BlockingCall blockingCall() {
+    BlockingCall call = BlockingCall.of(name(), setUp);
+    return switch (this) {
+      // The stores wait only for the disk, and the balancer never waits.
+      case LSM_STORE, BTREE_STORE, LOAD_BALANCER ->
+          call.withWaiting(Waiting.NOWHERE).withSmallBurst();
+      case REDIS_TASK_QUEUE -> call.withSmallBurst();
+      default -> call;
+    };
   }
 
   boolean needsRedis() {
     return name().startsWith("REDIS");
-  }
-
-  private static Duration patience() {
-    return Duration.ofMinutes(1);
   }
 
   private static byte[] bytesOf(int number) {
@@ -352,7 +338,7 @@ enum Library {
         };
     RpcServer server = subject.own(RpcServer.builder().service(Numbers.class, service).build());
     return subject
-        .own(RpcClient.builder().address("127.0.0.1", server.port()).timeout(patience()).build())
+        .own(RpcClient.builder().address("127.0.0.1", server.port()).timeout(PATIENCE).build())
         .service(Numbers.class);
   }
 
@@ -373,13 +359,13 @@ enum Library {
             RaftNode.builder(peers(subject))
                 .inMemory()
                 .stateMachine(new MapStateMachine())
-                .timeout(patience())
+                .timeout(PATIENCE)
                 .build());
     return subject.own(ReplicatedMap.of(node.client()));
   }
 
   private static KvNode kv(Subject subject) {
-    return subject.own(KvNode.builder(peers(subject)).timeout(patience()).build());
+    return subject.own(KvNode.builder(peers(subject)).timeout(PATIENCE).build());
   }
 
   private static RedisServer redis(Subject subject) {

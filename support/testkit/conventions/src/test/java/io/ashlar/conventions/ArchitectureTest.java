@@ -13,14 +13,15 @@ class ArchitectureTest extends ModuleArchitecture {
         "com.tngtech.archunit..",
         "io.micrometer.core..",
         "io.netty..",
+        "org.assertj..",
         "org.awaitility..",
         "org.junit..",
         "org.slf4j..");
   }
 
-  /** It runs in the threads of tests, not in those of an application. */
+  /** They run in the threads of tests, not in those of an application. */
   @Override
   protected Set<String> mayWaitForFutures() {
-    return Set.of("Chromium");
+    return Set.of("AnyThreadContract", "Chromium", "Subject");
   }
 }

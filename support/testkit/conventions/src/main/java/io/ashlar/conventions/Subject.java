@@ -1,32 +1,48 @@
-package io.ashlar.contracts.threads;
+package io.ashlar.conventions;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.function.IntConsumer;
 
 /** One instance of a library, with a blocking call and a backend that can hang. */
-final class Subject implements AutoCloseable {
+public final class Subject implements AutoCloseable {
+  /** A blocking call that concerns one key. */
+  @FunctionalInterface
+  public interface Call {
+    /** Makes the call. */
+    void accept(int key) throws Exception;
+  }
+
+  /** A change to the backend. */
+  @FunctionalInterface
+  public interface Action {
+    /** Makes the change. */
+    void run() throws Exception;
+  }
+
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final CountDownLatch recovered = new CountDownLatch(1);
   private volatile boolean hangs;
 
   /** Makes a blocking call that concerns the given key. */
-  IntConsumer call = _ -> {};
+  public Call call = _ -> {};
 
-  Runnable onHang = () -> {};
-  Runnable onRecovery = () -> {};
+  /** Makes the backend hang, if {@link #respond} alone does not. */
+  public Action onHang = () -> {};
+
+  /** Undoes {@link #onHang}. */
+  public Action onRecovery = () -> {};
 
   /** Closes a resource with this subject, in the reverse order of opening. */
-  <T extends AutoCloseable> T own(T resource) {
+  public <T extends AutoCloseable> T own(T resource) {
     resources.push(resource);
     return resource;
   }
 
   /** Stands for the work of a backend, and returns its result unless the backend hangs. */
-  <T> T respond(T result) {
+  public <T> T respond(T result) {
     if (hangs) {
       try {
         recovered.await();
@@ -40,15 +56,16 @@ final class Subject implements AutoCloseable {
   /** Makes the calls of this subject wait inside the library until it is closed. */
   void hang() {
     hangs = true;
-    onHang.run();
+    unchecked(onHang);
   }
 
-  boolean hangs() {
+  /** {@return whether the backend has been made to hang} */
+  public boolean hangs() {
     return hangs;
   }
 
   /** Blocks a thread that the library needs, and returns when that has happened. */
-  void block(Executor threads) {
+  public void block(Executor threads) {
     CompletableFuture<Boolean> blocked = new CompletableFuture<>();
     threads.execute(() -> respond(blocked.complete(true)));
     blocked.join();
@@ -57,7 +74,7 @@ final class Subject implements AutoCloseable {
   void recover() {
     if (hangs && recovered.getCount() > 0) {
       recovered.countDown();
-      onRecovery.run();
+      unchecked(onRecovery);
     }
   }
 
@@ -65,11 +82,15 @@ final class Subject implements AutoCloseable {
   public void close() {
     recover();
     for (AutoCloseable resource : resources) {
-      try {
-        resource.close();
-      } catch (Exception e) {
-        throw new AssertionError(e);
-      }
+      unchecked(resource::close);
+    }
+  }
+
+  static void unchecked(Action action) {
+    try {
+      action.run();
+    } catch (Exception e) {
+      throw new AssertionError(e);
     }
   }
 }
