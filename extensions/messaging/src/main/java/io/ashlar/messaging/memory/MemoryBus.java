@@ -11,6 +11,7 @@ import io.ashlar.messaging.PositionStore;
 import io.ashlar.messaging.Subscription;
 import io.ashlar.messaging.engine.Checks;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.concurrent.Blocking;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.time.Instant;
@@ -182,7 +183,10 @@ public final class MemoryBus implements Bus {
         List<Delivery> deliveries = read();
         while (deliveries.isEmpty() && !deadline.hasPassed() && !isClosed) {
           try {
-            TimeUnit.NANOSECONDS.timedWait(MemoryBus.this, deadline.leftNanos());
+            Blocking.managed(() -> {
+              TimeUnit.NANOSECONDS.timedWait(MemoryBus.this, deadline.leftNanos());
+              return true;
+            });
           } catch (InterruptedException e) {
             throw Waits.interrupted("poll", e);
           }
