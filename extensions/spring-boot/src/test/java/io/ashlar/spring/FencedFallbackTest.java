@@ -33,7 +33,7 @@ class FencedFallbackTest {
     }
 
     Mono<String> announceReactively(CompletableFuture<String> reply) {
-      return Mono.fromFuture(announce(reply));
+      return Mono.fromFuture(() -> announce(reply));
     }
   }
 

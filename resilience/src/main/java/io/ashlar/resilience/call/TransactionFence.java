@@ -45,9 +45,8 @@ public final class TransactionFence {
       tryRead("jakarta.persistence.EntityManager")
           && tryRead(SPRING + "orm.jpa.EntityManagerHolder");
 
-  private static final BooleanSupplier NEVER = () -> false;
   private static final TransactionFence NONE =
-      new TransactionFence(Map.of(), NEVER, "", /* caller= */ null);
+      new TransactionFence(Map.of(), () -> false, "", /* caller= */ null);
 
   /** The holders of the resources in the caller's transaction, by their keys. */
   private final Map<Object, Object> holders;
@@ -164,11 +163,20 @@ public final class TransactionFence {
             enlisted.values().stream().map(Object::getClass).distinct().count() == enlisted.size();
         if (!isOnlyOne || mayRollBackWrites()) {
           holders.putAll(enlisted);
-          commits.add(isOnlyOne ? Completion.ofCurrentTransaction() : NEVER);
+          boolean endTogether =
+              isOnlyOne
+                  && (enlisted.size() == 1
+                      || enlisted.values().stream().allMatch(Resources::isOfADatabase));
+          commits.add(endTogether ? Completion.ofCurrentTransaction() : () -> false);
         }
       }
       BooleanSupplier isCommitted = () -> commits.stream().allMatch(BooleanSupplier::getAsBoolean);
       return new TransactionFence(holders, isCommitted, problem, Thread.currentThread());
+    }
+
+    /** A JPA transaction binds both its entity manager and its connection. */
+    private static boolean isOfADatabase(Object holder) {
+      return (HAS_JDBC && JdbcFence.canReplace(holder)) || (HAS_JPA && JpaFence.canReplace(holder));
     }
 
     /** Spring still reports an active transaction to the callbacks that follow its end. */
@@ -259,6 +267,7 @@ public final class TransactionFence {
   /** Tells other threads whether a transaction has been committed. */
   private static final class Completion implements TransactionSynchronization, BooleanSupplier {
     private volatile boolean isCommitted;
+    private boolean isPartlyRolledBack;
 
     /** Registers only one for each transaction, however many calls that makes. */
     static BooleanSupplier ofCurrentTransaction() {
@@ -272,9 +281,20 @@ public final class TransactionFence {
       return completion;
     }
 
+    /** Comes before the application's callbacks, which may wait for the call. */
+    @Override
+    public int getOrder() {
+      return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      isPartlyRolledBack = true;
+    }
+
     @Override
     public void afterCommit() {
-      isCommitted = true;
+      isCommitted = !isPartlyRolledBack;
     }
 
     @Override

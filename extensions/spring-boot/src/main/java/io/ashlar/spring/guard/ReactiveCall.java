@@ -31,7 +31,11 @@ record ReactiveCall(
       TransactionFence fence = TransactionFence.ofAsynchronousCaller();
       return Mono.fromFuture(
               guard.apply(() -> ((Mono<Object>) method.get()).contextWrite(context).toFuture()))
-          .onErrorResume(failure -> Mono.from(fence.supply(() -> recover(failure))));
+          .onErrorResume(failure ->
+              // The subscription is fenced too, because a lazy Mono does its work only then.
+              Mono.fromFuture(
+                  fence.supply(
+                      () -> Mono.from(recover(failure)).contextWrite(context).toFuture())));
     });
   }
 
