@@ -50,7 +50,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     APPLIED,
     /** The call is a read, or its condition does not hold. */
     NOT_APPLIED,
-    /** The call is a write whose deadline has passed, or a blind one of an earlier epoch. */
+    /** The call is a write whose deadline has passed, or a blind one that has missed a new type. */
     OVERDUE
   }
 
@@ -253,7 +253,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     List<Verdict> results = new ArrayList<>();
     long nanos = coordinator.readTicker();
     for (ForwardedCall call : batch) {
-      if (call.swap().isOverdue(nanos) || call.isBlindWriteBefore(bound.topology().epoch())) {
+      if (call.swap().isOverdue(nanos) || call.isBlindWriteBefore(bound)) {
         results.add(new Verdict(found, Outcome.OVERDUE));
       } else if (!call.swap().appliesTo(fingerprint)) {
         results.add(new Verdict(found, Outcome.NOT_APPLIED));

@@ -159,7 +159,7 @@ final class Proposer {
               sender,
               request.call,
               request.topologyVersion(),
-              epoch,
+              topology,
               key,
               swap,
               bytes,
