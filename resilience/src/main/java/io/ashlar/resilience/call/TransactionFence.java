@@ -98,7 +98,7 @@ public final class TransactionFence {
     };
   }
 
-  /** Takes a step of the call in the current thread. */
+  /** Runs a later step of the call behind this fence. */
   public <T extends @Nullable Object> T supply(Supplier<T> step) {
     Runnable lift = erect();
     try {
@@ -264,7 +264,7 @@ public final class TransactionFence {
     }
   }
 
-  /** Tells other threads whether a transaction has been committed. */
+  /** Records the commit of a transaction, so that other threads can see it. */
   private static final class Completion implements TransactionSynchronization, BooleanSupplier {
     private volatile boolean isCommitted;
     private boolean isPartlyRolledBack;
