@@ -122,13 +122,15 @@ class DeadLetterCostTest {
 
   /** Ends the pool's sessions first, because that makes them publish their counts. */
   private long rowsRead() {
-    test.database().getHikariPoolMXBean().softEvictConnections();
-    String now =
-        test.column("SELECT backend_start FROM pg_stat_activity WHERE pid = pg_backend_pid()")
-            .getFirst();
+    String now = test.column("SELECT now()").getFirst();
     String older =
         "SELECT pid FROM pg_stat_activity WHERE application_name = current_schema() AND backend_start < ?::timestamptz";
-    eventually(() -> assertThat(test.column(older, now)).isEmpty());
+    eventually(
+        () -> {
+          // One eviction would miss a connection that the pool is still opening.
+          test.database().getHikariPoolMXBean().softEvictConnections();
+          assertThat(test.column(older, now)).isEmpty();
+        });
     return test.number(
         "SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_user_tables WHERE schemaname = current_schema() AND relname IN ('ashlar_inbox_parked', 'ashlar_inbox_held')");
   }
