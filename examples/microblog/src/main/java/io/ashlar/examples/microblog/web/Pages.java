@@ -4,6 +4,7 @@ import io.ashlar.cache.CacheLoadException;
 import io.ashlar.examples.microblog.feed.PostPage;
 import io.ashlar.examples.microblog.feed.Ranking;
 import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.examples.microblog.social.Accounts;
 import io.ashlar.examples.microblog.social.Comments;
 import io.ashlar.examples.microblog.social.Draft;
@@ -18,19 +19,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /** The requests that only read. */
 final class Pages {
-  private static final Viewer GUEST = new Viewer("", Set.of(), Set.of());
   private static final int SHOWN_NAMES = 12;
 
   private final Services services;
   private final Views views;
+  private final PostViews postViews;
 
-  Pages(Services services, Views views) {
+  Pages(Services services, Views views, Timeouts timeouts) {
     this.services = services;
     this.views = views;
+    postViews = new PostViews(services.graph(), timeouts.step());
   }
 
   void home(Visit visit) throws IOException {
@@ -149,7 +150,7 @@ final class Pages {
         visit,
         "thread",
         Map.of(
-            "post", viewsOf(List.of(post), viewerOrGuest(visit)).getFirst(),
+            "post", postViews.of(List.of(post), viewerOrGuest(visit)).getFirst(),
             "replies", found.stream().limit(size).map(PostView::of).toList(),
             "next", found.size() > size ? Long.toString(found.get(size - 1).id()) : ""),
         Map.of("title", "Post by " + post.key().author(), "large", true));
@@ -158,27 +159,15 @@ final class Pages {
   private Viewer viewerOrGuest(Visit visit) {
     String user = visit.userOrNull();
     try {
-      return user == null ? GUEST : services.graph().viewer(user);
+      return user == null ? PostViews.GUEST : services.graph().viewer(user);
     } catch (CacheLoadException | ResilienceException shardIsDown) {
-      return GUEST;
-    }
-  }
-
-  /** Every page shows its posts through this method, so all pages agree about their likes. */
-  private List<PostView> viewsOf(List<Post> posts, Viewer cached) {
-    try {
-      Viewer viewer = services.graph().withLikesOf(cached, posts);
-      List<Post> counted =
-          viewer.equals(GUEST) ? posts : services.graph().withLikeCounts(posts, viewer);
-      return counted.stream().map(post -> PostView.of(post, viewer)).toList();
-    } catch (SQLException | ResilienceException shardIsDown) {
-      return posts.stream().map(post -> PostView.of(post, cached)).toList();
+      return PostViews.GUEST;
     }
   }
 
   private Map<String, Object> dataOf(PostPage page, Viewer viewer) {
     Map<String, Object> data = new LinkedHashMap<>();
-    data.put("posts", viewsOf(page.posts(), viewer));
+    data.put("posts", postViews.of(page.posts(), viewer));
     data.put("next", page.next());
     data.put("degraded", page.isDegraded());
     return data;

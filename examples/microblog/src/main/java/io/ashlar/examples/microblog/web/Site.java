@@ -99,12 +99,12 @@ public final class Site implements AutoCloseable {
               "/metrics",
               http -> http.contentType("text/plain; version=0.0.4").result(telemetry.scrape()));
           Servers.addFiles(config, Site.class, "site.css", "site.js");
-          addRoutes(config);
+          addRoutes(config, timeouts);
         });
   }
 
-  private void addRoutes(JavalinConfig config) {
-    Pages pages = new Pages(services, views);
+  private void addRoutes(JavalinConfig config, Timeouts timeouts) {
+    Pages pages = new Pages(services, views, timeouts);
     Actions actions = new Actions(services);
     Logins logins = new Logins(services, views);
     get(config, "/", pages::home);
