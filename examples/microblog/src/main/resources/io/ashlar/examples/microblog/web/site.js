@@ -40,12 +40,16 @@ function endsAboveReader(page) {
   return last && seen && idOf(last) > idOf(seen);
 }
 
+// Each refresh reads all pages, so the list may not grow without end while nobody looks at it.
+const MAX_UNASKED_PAGES = 5;
+const needsMore = pages => pages.length < shownPages() || (pages.length < MAX_UNASKED_PAGES && endsAboveReader(pages.at(-1)));
+
 // Reads all pages that are shown, because a post on any of them may have changed.
 async function reload() {
   const pages = [await load(location.href)];
   if (one('[name=csrf]', pages[0])?.value !== one('[name=csrf]').value) return location.reload(); // The session has ended.
-  while ((pages.length < shownPages() || endsAboveReader(pages.at(-1))) && moreOf(pages.at(-1))) pages.push(await load(moreOf(pages.at(-1))));
-  if (pages.length > shownPages()) remember({pages: pages.length});
+  while (needsMore(pages) && moreOf(pages.at(-1))) pages.push(await load(moreOf(pages.at(-1))));
+  if (pages.length > shownPages()) remember({pages: pages.length, top: scrollY});
   merge(pages);
 }
 
