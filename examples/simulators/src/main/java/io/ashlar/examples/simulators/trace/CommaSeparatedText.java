@@ -41,7 +41,12 @@ record CommaSeparatedText(int column) implements RequestReader {
   private static final Pattern COMMENT = Pattern.compile("(?s)\\s*#+\\s.*");
   private static final Pattern LINE_COMMENT = Pattern.compile("(?s)\\s*#+(\\s.*)?");
 
-  private record Layout(char separator, long headerLines, int width) {}
+  private record Layout(char separator, long headerLines, int width, boolean hasHashesAsData) {
+    /** Returns whether a row may be one that somebody has commented out. */
+    boolean looksCommentedOut(CsvRecord row) {
+      return beginsWithHash(row) && (!hasHashesAsData || row.getFieldCount() < width);
+    }
+  }
 
   @Override
   public void read(String file, InputStream in, LongConsumer request) throws IOException {
@@ -55,12 +60,12 @@ record CommaSeparatedText(int column) implements RequestReader {
           List.of(new ByteArrayInputStream(head), in, new ByteArrayInputStream(new byte[] {'\n'}));
       InputStream whole = new SequenceInputStream(Collections.enumeration(parts));
       long firstFooterLine = 0;
-      for (CsvRecord row : (Iterable<CsvRecord>) rows(whole, separator)::iterator) {
+      for (CsvRecord row : (Iterable<CsvRecord>) rows(file, whole, separator)::iterator) {
         line = row.getStartingLineNumber();
         if (line > layout.headerLines()) {
-          if (row.getFieldCount() < layout.width() && row.getField(0).startsWith("#")) {
+          if (layout.looksCommentedOut(row)) {
             throw new MalformedTraceException(
-                file, line, row.getField(0), "a whole row, or a comment with a space after its #");
+                file, line, row.getField(0), "a request, or a comment with a space after its #");
           }
           request.accept(key(keyCell(file, row, separator)));
           if (firstFooterLine == 0 && FOOTERS.contains(row.getField(0))) {
@@ -95,9 +100,12 @@ record CommaSeparatedText(int column) implements RequestReader {
     char separator = separatorOf(file, wholeLines);
     try {
       InputStream in = new ByteArrayInputStream(head, 0, wholeLines.length());
-      List<CsvRecord> rows = rows(in, separator).toList();
+      List<CsvRecord> rows = rows(file, in, separator).toList();
       return new Layout(
-          separator, headerLine(rows), mostCommon(rows.stream().map(CsvRecord::getFieldCount), 1));
+          separator,
+          headerLine(rows),
+          mostCommon(rows.stream().map(CsvRecord::getFieldCount), 1),
+          column == 1 || mostCommon(rows.stream().map(CommaSeparatedText::beginsWithHash), false));
     } catch (CsvParseException e) {
       throw unreadableRow(file, 1);
     }
@@ -112,7 +120,7 @@ record CommaSeparatedText(int column) implements RequestReader {
   }
 
   /** Returns the rows that are neither empty nor comments. */
-  private static Stream<CsvRecord> rows(InputStream in, char separator) {
+  private static Stream<CsvRecord> rows(String file, InputStream in, char separator) {
     return CsvReader.builder()
         .fieldSeparator(separator)
         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
@@ -121,13 +129,25 @@ record CommaSeparatedText(int column) implements RequestReader {
         .maxBufferSize(MAX_ROW_CHARACTERS)
         .ofCsvRecord(in, ISO_8859_1)
         .stream()
-        .filter(row -> filledCells(row) > 0 && !isComment(row.getField(0), row.getFieldCount()));
+        .filter(row -> filledCells(row) > 0 && !isComment(file, row, separator));
+  }
+
+  private static boolean isComment(String file, CsvRecord row, char separator) {
+    boolean isComment = isComment(row.getField(0), row.getFieldCount());
+    if (isComment) {
+      requireClosedQuotes(file, row, separator); // The rows after an open one would be dropped.
+    }
+    return isComment;
   }
 
   /** A key may begin with {@code #}, as a hashtag does, so a comment needs a space after it. */
   private static boolean isComment(String firstCell, int cells) {
     return firstCell.indexOf('#') >= 0
         && (cells == 1 ? LINE_COMMENT : COMMENT).matcher(firstCell).matches();
+  }
+
+  private static boolean beginsWithHash(CsvRecord row) {
+    return row.getField(0).startsWith("#");
   }
 
   private static long filledCells(CsvRecord row) {
@@ -203,25 +223,28 @@ record CommaSeparatedText(int column) implements RequestReader {
   }
 
   private String keyCell(String file, CsvRecord row, char separator) {
-    boolean hasOpenQuote = row.getFields().stream().anyMatch(cell -> cell.contains("\n"));
-    if (row.getFieldCount() < column || hasOpenQuote) {
-      throw new MalformedTraceException(
-          file,
-          row.getStartingLineNumber(),
-          String.join("" + separator, row.getFields()).lines().findFirst().orElse(""),
-          hasOpenQuote
-              ? "a closing quote in this line"
-              : "values separated by commas, the key as number " + column);
+    requireClosedQuotes(file, row, separator);
+    if (row.getFieldCount() < column) {
+      throw malformed(
+          file, row, separator, "values separated by commas, the key as number " + column);
     }
     String cell = row.getField(column - 1).trim();
     if (cell.isEmpty()) {
-      throw new MalformedTraceException(
-          file,
-          row.getStartingLineNumber(),
-          String.join("" + separator, row.getFields()),
-          "a key in column " + column);
+      throw malformed(file, row, separator, "a key in column " + column);
     }
     return cell;
+  }
+
+  private static void requireClosedQuotes(String file, CsvRecord row, char separator) {
+    if (row.getFields().stream().anyMatch(cell -> cell.contains("\n"))) {
+      throw malformed(file, row, separator, "a closing quote in this line");
+    }
+  }
+
+  private static MalformedTraceException malformed(
+      String file, CsvRecord row, char separator, String expected) {
+    String found = String.join("" + separator, row.getFields()).lines().findFirst().orElse("");
+    return new MalformedTraceException(file, row.getStartingLineNumber(), found, expected);
   }
 
   /**

@@ -215,6 +215,25 @@ class TraceFormatTest {
     assertThat(keys[0]).isEqualTo(keys[2]);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "1,42\n2,43\n"})
+  void rejectsAnOpenQuoteInAComment(String before) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), before + "# day 2,\"cold\n3,44\n4,45\n");
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(2)).toArray(10))
+        .hasMessageContaining("expected a closing quote");
+  }
+
+  @Test
+  void rejectsARowThatIsCommentedOutUnlessMostRowsBeginWithAHash() throws IOException {
+    Path edited = Files.writeString(folder.resolve("a.csv"), "1,42\n#2,43\n3,44\n");
+    Path numbered = Files.writeString(folder.resolve("b.csv"), "#1,42\n#2,43\n#3,44\n");
+
+    assertThatThrownBy(() -> Trace.of(edited, TraceFormat.csv(2)).toArray(10))
+        .hasMessageContaining("a space after its #");
+    assertThat(Trace.of(numbered, TraceFormat.csv(2)).toArray(10)).containsExactly(42, 43, 44);
+  }
+
   @Test
   void rejectsALineThatCouldBeAKeyOrAComment() throws IOException {
     Path file = Files.writeString(folder.resolve("a.csv"), "k1,get\n#pause\nk2,get\n");
