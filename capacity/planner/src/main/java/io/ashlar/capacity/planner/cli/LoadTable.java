@@ -144,10 +144,11 @@ final class LoadTable {
   /** Rejects a column of words that divides the rows into several series over the same loads. */
   private void requireOneWorkload(int column) {
     Map<String, Set<String>> loadsByLabel = new LinkedHashMap<>();
+    String latestLabel = "";
     for (CsvRecord row : rows) {
-      loadsByLabel
-          .computeIfAbsent(cell(row, column), _ -> new HashSet<>())
-          .add(cell(row, loadColumn));
+      // A spreadsheet exports the label of merged cells only in their first row.
+      latestLabel = cell(row, column).isEmpty() ? latestLabel : cell(row, column);
+      loadsByLabel.computeIfAbsent(latestLabel, _ -> new HashSet<>()).add(cell(row, loadColumn));
     }
     Collection<Set<String>> series = loadsByLabel.values();
     long allLoads = series.stream().flatMap(Set::stream).distinct().count();

@@ -317,6 +317,7 @@ class CapacityAppTest {
         "clients,tps,Load (1 min)|1,9,1 > :1: clients,tps,Load (1 min): several columns could be",
         "threads,conns,req/s|1,1,100 > :1: threads,conns,req/s: several columns could be the load",
         "mix,users,tps|r,1,5|r,2,9|w,1,1|w,2,2 > :1: mix,users,tps: the column mix divides",
+        "mix,users,tps|r,1,5|,2,9|w,1,1|,2,2 > :1: mix,users,tps: the column mix divides",
         "users,threads,rps|1,1,100 > :1: users,threads,rps: several columns could be the load",
         "load,throughput,note|1,100,\"a|2,190,b > :2: 1,100,a: a quotation mark is not closed"
       })
