@@ -70,6 +70,7 @@ public final class RedisCluster implements AutoCloseable {
         Resp.await(server, "CLUSTER INFO", "cluster_state:ok");
       }
     }
+    awaitSameOwners();
   }
 
   /** {@return all four servers} */
@@ -114,25 +115,30 @@ public final class RedisCluster implements AutoCloseable {
     run(target, setSlot + " NODE " + id(target));
     run(source, setSlot + " NODE " + id(target));
     shardOfSlot[slot] = 1 - shardOfSlot[slot];
-    // An operator's next step must not overtake the gossip about this one.
-    List<String> agreed = owners(target);
-    for (RedisServer server : servers) {
-      Eventually.eventually(() -> {
-        if (!owners(server).equals(agreed)) {
-          throw new AssertionError(server + " has not learned of the move of slot " + slot);
-        }
-      });
-    }
+    awaitSameOwners();
   }
 
-  /** Returns the slots of each primary, as one server knows them. */
+  /**
+   * An operator's next step must not overtake the gossip about the last one. A replica that is
+   * promoted before it knows the latest epoch can lose its slots again.
+   */
+  private void awaitSameOwners() {
+    Eventually.eventually(() -> {
+      List<List<String>> views = servers.stream().map(RedisCluster::owners).distinct().toList();
+      if (views.size() > 1) {
+        throw new AssertionError("the servers disagree about the slots' owners: " + views);
+      }
+    });
+  }
+
+  /** Returns the epoch and the slots of each primary, as one server knows them. */
   private static List<String> owners(RedisServer server) {
     return Resp.call(server, "CLUSTER NODES")
         .getFirst()
         .lines()
         .map(line -> line.split(" ", 9))
         .filter(fields -> fields.length == 9)
-        .map(fields -> fields[0] + " " + fields[8])
+        .map(fields -> fields[0] + " " + fields[6] + " " + fields[8])
         .sorted()
         .toList();
   }
@@ -148,19 +154,19 @@ public final class RedisCluster implements AutoCloseable {
     Eventually.eventually(() -> {
       if (!Resp.call(promoted, "ROLE").getFirst().equals("master")) {
         List<String> _ = Resp.call(promoted, "CLUSTER FAILOVER");
-        awaitPromotion(promoted);
       }
+      awaitDemotion(primary(shard));
     });
     Collections.swap(servers, shard, 2 + shard);
     awaitAgreement();
   }
 
-  private static void awaitPromotion(RedisServer server) {
+  private static void awaitDemotion(RedisServer server) {
     Eventually.eventually(
         Duration.ofSeconds(6),
         () -> {
-          if (!Resp.call(server, "ROLE").getFirst().equals("master")) {
-            throw new AssertionError(server + " has not been promoted");
+          if (Resp.call(server, "ROLE").getFirst().equals("master")) {
+            throw new AssertionError(server + " is still a primary");
           }
         });
   }
