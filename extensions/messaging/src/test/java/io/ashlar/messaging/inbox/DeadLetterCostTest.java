@@ -125,12 +125,11 @@ class DeadLetterCostTest {
     String now = test.column("SELECT now()").getFirst();
     String older =
         "SELECT pid FROM pg_stat_activity WHERE application_name = current_schema() AND backend_start < ?::timestamptz";
-    eventually(
-        () -> {
-          // One eviction would miss a connection that the pool is still opening.
-          test.database().getHikariPoolMXBean().softEvictConnections();
-          assertThat(test.column(older, now)).isEmpty();
-        });
+    eventually(() -> {
+      // One eviction would miss a connection that the pool is still opening.
+      test.database().getHikariPoolMXBean().softEvictConnections();
+      assertThat(test.column(older, now)).isEmpty();
+    });
     return test.number(
         "SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_user_tables WHERE schemaname = current_schema() AND relname IN ('ashlar_inbox_parked', 'ashlar_inbox_held')");
   }
