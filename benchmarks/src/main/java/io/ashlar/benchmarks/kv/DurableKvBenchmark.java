@@ -14,6 +14,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * A client reads and writes 1,000 values of 100 bytes in three nodes on disk, one call at a time.
@@ -23,6 +24,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Warmup(iterations = 6, time = 5) // Half as long as Hazelcast needs. etcd compiles nothing.
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class DurableKvBenchmark extends ClusterBenchmark {
   private static final int KEYS = 1_000;

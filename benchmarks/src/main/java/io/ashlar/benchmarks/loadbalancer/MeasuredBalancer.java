@@ -24,10 +24,11 @@ interface MeasuredBalancer {
   }
 
   /** Returns a balancer of Spring Cloud for endpoints with the weights 99 and 100. */
-  static MeasuredBalancer weighted(String library, int endpoints) {
+  static MeasuredBalancer weighted(String library, int endpoints, boolean isCached) {
+    var instances = SpringBalancer.weightedInstances(endpoints, isCached);
     return switch (library) {
-      case "ashlar-spring" -> SpringBalancer.ofStarter(SpringBalancer.weightedInstances(endpoints));
-      case "spring" -> SpringBalancer.roundRobin(SpringBalancer.weightedInstances(endpoints));
+      case "ashlar-spring" -> SpringBalancer.ofStarter(instances);
+      case "spring" -> SpringBalancer.roundRobin(instances);
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
   }

@@ -70,8 +70,11 @@ final class SpringBalancer implements MeasuredBalancer {
   }
 
   /** Returns the same instances with Spring's support for weights. */
-  static ServiceInstanceListSupplier weightedInstances(int count) {
-    return new WeightedServiceInstanceListSupplier(instances(count));
+  static ServiceInstanceListSupplier weightedInstances(int count, boolean isCached) {
+    var weighted = new WeightedServiceInstanceListSupplier(instances(count));
+    return isCached
+        ? new FixedInstances(Flux.just(requireNonNull(weighted.get().blockFirst())))
+        : weighted;
   }
 
   @Override

@@ -31,11 +31,18 @@ public class WeightedChoiceBenchmark {
   @Param({"ashlar-spring", "spring"})
   public String library;
 
+  /**
+   * Whether Spring keeps that list, as with {@code withWeighted().withCaching()}. With {@code
+   * configurations=weighted}, it builds a new one for each choice.
+   */
+  @Param("false")
+  public boolean cached;
+
   private MeasuredBalancer balancer;
 
   @Setup
   public void create() {
-    balancer = MeasuredBalancer.weighted(library, 100);
+    balancer = MeasuredBalancer.weighted(library, 100, cached);
   }
 
   @Benchmark

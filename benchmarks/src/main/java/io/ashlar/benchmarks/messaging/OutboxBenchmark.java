@@ -5,6 +5,7 @@ import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ public class OutboxBenchmark {
   @Setup
   public void start() throws Exception {
     postgres = PostgresServer.start();
-    kafka = KafkaServer.start();
+    kafka = KafkaServer.start(List.of("-Xms1g", "-Xmx1g"));
     pool.setJdbcUrl(postgres.jdbcUrl());
     pipeline = Pipeline.of(library, pool, kafka.bootstrapServers());
     transaction = pool.getConnection();
@@ -81,7 +82,7 @@ public class OutboxBenchmark {
   public static class Backlog {
     @Setup(Level.Invocation)
     public void write(OutboxBenchmark benchmark) throws SQLException {
-      for (int i = 1; i < BACKLOG; i++) {
+      for (int i = 2; i < BACKLOG; i++) {
         benchmark.send();
       }
     }
@@ -98,10 +99,19 @@ public class OutboxBenchmark {
     }
   }
 
-  /** Commits a backlog, and waits until the broker has all of it. */
+  /**
+   * Commits a backlog, and waits until the broker has all of it. The last message has a transaction
+   * of its own, so that the time includes the removal of the others from the outbox.
+   */
   @Benchmark
   @OperationsPerInvocation(BACKLOG)
   public long relay(Backlog backlog) throws SQLException, TimeoutException {
+    sendAndAwaitRelay();
+    sendAndAwaitRelay();
+    return pipeline.relayed();
+  }
+
+  private void sendAndAwaitRelay() throws SQLException, TimeoutException {
     send();
     pipeline.commit(transaction);
     long start = System.nanoTime();
@@ -111,7 +121,6 @@ public class OutboxBenchmark {
       }
       LockSupport.parkNanos(200_000);
     }
-    return pipeline.relayed();
   }
 
   /** Commits one message, and waits until its handler is called. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -58,22 +59,25 @@ final class PlainPipeline implements Pipeline {
     loops.add(threads.submit(this::relay));
   }
 
-  private boolean relay() throws SQLException, InterruptedException {
+  private boolean relay() throws SQLException, InterruptedException, ExecutionException {
     try (Connection connection = database.getConnection();
         PreparedStatement take = connection.prepareStatement(TAKE)) {
       connection.setAutoCommit(false);
       while (!isClosed) {
-        int count = 0;
+        List<Future<?>> sends = new ArrayList<>();
         try (ResultSet rows = take.executeQuery()) {
-          for (; rows.next(); count++) {
-            var _ =
-                producer.send(new ProducerRecord<>(TOPIC, rows.getString(1), rows.getString(2)));
+          while (rows.next()) {
+            sends.add(
+                producer.send(new ProducerRecord<>(TOPIC, rows.getString(1), rows.getString(2))));
           }
         }
         producer.flush();
+        for (Future<?> send : sends) {
+          send.get(); // A flush does not report failures.
+        }
         connection.commit();
-        relayed.addAndGet(count);
-        if (count == 0 && commits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+        relayed.addAndGet(sends.size());
+        if (sends.isEmpty() && commits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
           commits.drainPermits();
         }
       }

@@ -9,6 +9,7 @@ import io.ashlar.resilience.redis.RedisLimiter;
 import io.ashlar.testkit.redis.RedisServer;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.github.bucket4j.redis.lettuce.Bucket4jLettuce;
 import io.lettuce.core.RedisClient;
 import java.time.Duration;
@@ -30,7 +31,8 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Takes permits from one token bucket in Redis, which never runs out. Both libraries use one
  * connection of Lettuce. Ashlar runs one script, and Bucket4j reads the bucket and then writes it
- * by compare-and-set. Add {@code -t 16} to measure contention.
+ * by compare-and-set. Its batching is on, which combines concurrent calls and keeps the limit
+ * exact. Add {@code -t 16} to measure contention.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
@@ -101,7 +103,9 @@ public class SharedLimiterBenchmark {
       Bucket bucket =
           Bucket4jLettuce.casBasedBuilder(client)
               .build()
-              .getProxy("key".getBytes(UTF_8), () -> configuration);
+              .builder()
+              .withOptimization(Optimizations.batching())
+              .build("key".getBytes(UTF_8), () -> configuration);
       return () -> bucket.tryConsume(1);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All balancers must do the same work, or their times cannot be compared. */
@@ -31,9 +32,9 @@ class MeasuredBalancerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ashlar-spring", "spring"})
-  void weightedChoicesReachAllEndpoints(String library) {
-    MeasuredBalancer balancer = MeasuredBalancer.weighted(library, 5);
+  @CsvSource({"ashlar-spring, false", "ashlar-spring, true", "spring, false", "spring, true"})
+  void weightedChoicesReachAllEndpoints(String library, boolean isCached) {
+    MeasuredBalancer balancer = MeasuredBalancer.weighted(library, 5, isCached);
 
     assertThat(Stream.generate(balancer::choose).limit(2_000).distinct()).hasSize(5);
   }

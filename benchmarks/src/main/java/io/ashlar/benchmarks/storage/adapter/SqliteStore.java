@@ -47,10 +47,11 @@ final class SqliteStore implements TransactionalStore, BulkStore {
 
   SqliteStore(Path folder, Synchronous synchronous, long memoryBytes, Table table)
       throws SQLException {
-    // A negative cache size is in KiB instead of pages.
+    // A negative cache size is in KiB instead of pages. By default, the driver would query the
+    // generated key after each insert.
     connection =
         DriverManager.getConnection(
-            "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
+            "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s&jdbc.get_generated_keys=false"
                 .formatted(folder.resolve("data"), synchronous, -memoryBytes / 1024));
     try (Statement statement = connection.createStatement()) {
       statement.execute(
