@@ -62,6 +62,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <!-- Spring brings an older version than the one that Boot manages, and that the tests use. -->
+      <groupId>commons-logging</groupId>
+      <artifactId>commons-logging</artifactId>
+    </dependency>
     <!-- These two bring no other library. With them, the starter is all that an application of Spring Cloud adds. -->
     <dependency>
       <groupId>io.ashlar</groupId>
