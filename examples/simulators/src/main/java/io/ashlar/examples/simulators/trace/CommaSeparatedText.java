@@ -42,7 +42,7 @@ record CommaSeparatedText(int column) implements RequestReader {
   private static final Pattern LINE_COMMENT = Pattern.compile("(?s)\\s*#+(\\s.*)?");
 
   private record Layout(char separator, long headerLines, int width, boolean hasHashesAsData) {
-    /** Returns whether a row may be one that somebody has commented out. */
+    /** Returns whether a row may have been commented out. */
     boolean looksCommentedOut(CsvRecord row) {
       return beginsWithHash(row) && (!hasHashesAsData || row.getFieldCount() < width);
     }
