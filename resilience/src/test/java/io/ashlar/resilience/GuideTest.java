@@ -1,6 +1,7 @@
 package io.ashlar.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
@@ -9,10 +10,13 @@ import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
+import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the snippets of the guide that are too short to show a feature at work. */
@@ -48,6 +52,35 @@ class GuideTest {
 
     assertThat(left).isEqualTo(7);
     assertThat(pipeline.callAsync(() -> CompletableFuture.completedFuture(7)).join()).isEqualTo(7);
+  }
+
+  @Test
+  void retriesOnlyTheChosenExceptions() {
+    // snippet: configured retry
+    Retry retry =
+        Retry.builder("stock")
+            .maxAttempts(4)
+            .retryIf(failure -> failure instanceof IOException)
+            .backoff(Backoff.exponential(Duration.ofMillis(10), Duration.ofSeconds(1)))
+            .build();
+
+    int left = retry.call(() -> 7); // throws the last attempt's exception
+    // end
+
+    assertThat(left).isEqualTo(7);
+    assertThat(attemptsAfter(new IOException("reset"), retry)).isEqualTo(4);
+    assertThat(attemptsAfter(new IllegalStateException("sold out"), retry)).isEqualTo(1);
+  }
+
+  private static int attemptsAfter(Exception failure, Retry retry) {
+    AtomicInteger attempts = new AtomicInteger();
+    Call<Integer, Exception> failing =
+        () -> {
+          attempts.incrementAndGet();
+          throw failure;
+        };
+    assertThatThrownBy(() -> retry.call(failing)).isSameAs(failure);
+    return attempts.get();
   }
 
   @Test
