@@ -11,7 +11,9 @@ import io.ashlar.rpc.RpcMetrics;
 import io.ashlar.rpc.RpcServer;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,20 +25,13 @@ import org.junit.jupiter.api.Test;
 class ServerMetersExampleTest {
   interface Prices {
     @Idempotent
-    long cents() throws InterruptedException;
+    long cents();
   }
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final RpcServer fast = RpcServer.builder().service(Prices.class, () -> 250).build();
-  private final RpcServer slow =
-      RpcServer.builder()
-          .service(
-              Prices.class,
-              () -> {
-                Thread.sleep(50); // the work of a slow server
-                return 250;
-              })
-          .build();
+  private final Timer needlessWork = new SimpleMeterRegistry().timer("needless.work");
+  private final RpcServer slow = RpcServer.builder().service(Prices.class, this::slowPrice).build();
   private final Endpoint fastEndpoint = Endpoint.of("fast", "127.0.0.1", fast.port());
   private final EndpointFeed servers =
       new EndpointFeed(List.of(fastEndpoint, Endpoint.of("slow", "127.0.0.1", slow.port())));
@@ -58,12 +53,17 @@ class ServerMetersExampleTest {
     slow.close();
   }
 
+  private long slowPrice() {
+    needlessWork.record(() -> BigInteger.TEN.pow(100_000).toString());
+    return 250;
+  }
+
   private double connected(String id) {
     return registry.get("ashlar.rpc.client.endpoint.connected").tag("endpoint", id).gauge().value();
   }
 
   @Test
-  void gaugeShowsThatOneOfTwoServersIsGoneWhileCallsStillSucceed() throws InterruptedException {
+  void gaugeShowsThatOneOfTwoServersIsGoneWhileCallsStillSucceed() {
     slow.close();
 
     eventually(() -> assertThat(connected("slow")).isZero());
@@ -72,7 +72,7 @@ class ServerMetersExampleTest {
   }
 
   @Test
-  void latencyShowsWhichServerIsSlow() throws InterruptedException {
+  void latencyShowsWhichServerIsSlow() {
     FunctionTimer latency =
         registry.get("ashlar.rpc.client.endpoint.latency").tag("endpoint", "slow").functionTimer();
 
@@ -80,7 +80,9 @@ class ServerMetersExampleTest {
       client.service(Prices.class).cents();
     }
 
-    assertThat(latency.mean(TimeUnit.MILLISECONDS)).isGreaterThanOrEqualTo(50);
+    double nanosOfWork = needlessWork.totalTime(TimeUnit.NANOSECONDS);
+    eventually(
+        () -> assertThat(latency.totalTime(TimeUnit.NANOSECONDS)).isGreaterThan(nanosOfWork));
     assertThat(registry.get("ashlar.rpc.client.endpoint.failures").functionCounters())
         .allMatch(failures -> failures.count() == 0);
   }

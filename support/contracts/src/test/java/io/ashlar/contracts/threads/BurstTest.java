@@ -16,6 +16,7 @@ import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,10 +53,11 @@ class BurstTest {
   @Test
   void noCallIsRejectedInTheFirstHalfOfItsTimeoutAndTheCircuitStaysClosed() {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("reports");
+    // The server answers nobody until the last request calls it, so the whole burst is in flight.
+    CountDownLatch allCalling = new CountDownLatch(REQUESTS);
     try (KvNode node =
             KvNode.builder(Cluster.of("ada", "ada=127.0.0.1:" + FreePorts.next())).build();
-        RpcServer server =
-            RpcServer.builder().service(Reports.class, () -> Thread.sleep(50)).build();
+        RpcServer server = RpcServer.builder().service(Reports.class, allCalling::await).build();
         RpcClient client = RpcClient.builder().address("127.0.0.1", server.port()).build()) {
       Bucket<Integer, String> sessions = node.bucket("sessions", Integer.class, String.class);
       Reports reports = client.service(Reports.class);
@@ -66,6 +68,7 @@ class BurstTest {
             .forEach(key ->
                 requests.execute(() -> {
                   make(KV_TIMEOUT, () -> sessions.put(key, "session"));
+                  allCalling.countDown();
                   make(RPC_TIMEOUT, () -> breaker.run(reports::render));
                 }));
       }
