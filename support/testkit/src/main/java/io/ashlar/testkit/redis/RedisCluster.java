@@ -4,7 +4,9 @@ import io.ashlar.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,6 +22,9 @@ public final class RedisCluster implements AutoCloseable {
   private final List<RedisServer> servers = new ArrayList<>();
 
   private final int[] shardOfSlot = IntStream.range(0, SLOTS).map(s -> 2 * s / SLOTS).toArray();
+
+  /** The servers that have won an election. */
+  private final Set<RedisServer> elected = new HashSet<>();
 
   private RedisCluster() {}
 
@@ -146,6 +151,9 @@ public final class RedisCluster implements AutoCloseable {
   /**
    * Promotes the replica of a shard with {@code CLUSTER FAILOVER}, which loses no write.
    *
+   * <p>Redis lets a server begin only one election within four node timeouts, which are two minutes
+   * here. A shard can therefore fail over and back, but a third failover is likely to time out.
+   *
    * @param shard 0 or 1
    */
   public void failOver(int shard) {
@@ -157,6 +165,7 @@ public final class RedisCluster implements AutoCloseable {
       }
       awaitDemotion(primary(shard));
     });
+    elected.add(promoted);
     Collections.swap(servers, shard, 2 + shard);
     awaitAgreement();
   }
@@ -172,7 +181,8 @@ public final class RedisCluster implements AutoCloseable {
   }
 
   /**
-   * Runs moves and failovers in a random order, and at least one of each.
+   * Runs moves and failovers in a random order, and at least one of each. No server is promoted
+   * twice, for the reason that {@link #failOver} gives.
    *
    * @param random chooses the order, the slots and the shards
    * @param steps the number of moves and failovers together, at least 2
@@ -184,7 +194,9 @@ public final class RedisCluster implements AutoCloseable {
     int surelyAFailover = (surelyAMove + random.nextInt(1, steps)) % steps;
     for (int step = 0; step < steps; step++) {
       int slot = slots.get(random.nextInt(slots.size()));
-      if (step == surelyAMove || (step != surelyAFailover && random.nextBoolean())) {
+      boolean prefersMove =
+          step == surelyAMove || (step != surelyAFailover && random.nextBoolean());
+      if (prefersMove || elected.contains(replica(shardOfSlot[slot]))) {
         move(slot, meanwhile);
       } else {
         failOver(shardOfSlot[slot]);
