@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.coordination.consul.ConsulCoordinator;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.testkit.process.FreePorts;
-import io.ashlar.testkit.server.ServerProcess;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -45,11 +44,11 @@ class ConsulMaintenanceTest {
 
   @Test
   void lockHasOneHolderWhileItsAgentLeaves() {
-    ServerProcess agent = startServerAndAgent();
+    startServerAndAgent();
     CoordinationOptions options = clients.options.withTimeToLive(TIME_TO_LIVE);
     DistributedLock.Hold first = clients.coordinator(agentPort, options).lock("job").acquire();
 
-    agent.signal("TERM");
+    tellAgentToLeave();
 
     assertThat(clients.coordinator(serverPort, options).lock("job").tryAcquire(LONGEST_HANDOVER))
         .isPresent();
@@ -58,7 +57,7 @@ class ConsulMaintenanceTest {
 
   @Test
   void contendersOnBothAgentsNeverOverlapWhileOneLeaves() {
-    ServerProcess agent = startServerAndAgent();
+    startServerAndAgent();
     CoordinationOptions options = clients.options.withTimeToLive(TIME_TO_LIVE);
     List<DistributedLock.Hold> holds = new CopyOnWriteArrayList<>();
     Function<DistributedLock, Runnable> turns =
@@ -75,7 +74,7 @@ class ConsulMaintenanceTest {
     CompletableFuture<?> staying = repeat(turns.apply(onServer.lock("job")));
     Clients.eventually().until(() -> holds.size() > 20);
 
-    agent.signal("TERM");
+    tellAgentToLeave();
 
     Clients.eventually()
         .until(() -> Backend.request(agentPort, "GET", "agent/self", new byte[0]).isEmpty());
@@ -89,7 +88,7 @@ class ConsulMaintenanceTest {
 
   @Test
   void instanceThatLeavesIsRemovedButNotOneWhoseAgentLeaves() {
-    ServerProcess agent = startServerAndAgent();
+    startServerAndAgent();
     ServiceRegistry instances = clients.coordinator(agentPort, clients.options).registry();
     ServiceRegistry registry = clients.coordinator(serverPort, clients.options).registry();
     clients.closing(registry.source("stock").subscribe(lists::add));
@@ -103,7 +102,7 @@ class ConsulMaintenanceTest {
     // Until the agent has exited, each of these registrations puts its node back into the catalog.
     CompletableFuture<?> traffic = repeat(() -> instances.register("other", B).close());
 
-    agent.signal("TERM");
+    tellAgentToLeave();
 
     Clients.eventually().until(() -> registry.lookup("stock").isEmpty());
     registry.register("stock", B); // Once the client knows of B, it has also seen A vanish.
@@ -166,11 +165,11 @@ class ConsulMaintenanceTest {
             .build());
   }
 
-  private ServerProcess startServerAndAgent() {
+  private void startServerAndAgent() {
     clients.closing(
         Backend.startConsul(serverPort, gossipPort, "", "-dev", "catalog/nodes", "Address"));
     String join = "retry_join=[\"127.0.0.1:%d\"] retry_interval=\"1s\"".formatted(gossipPort);
-    return clients.closing(
+    clients.closing(
         Backend.startConsul(
             agentPort,
             FreePorts.next(),
@@ -178,6 +177,14 @@ class ConsulMaintenanceTest {
             "-data-dir=data",
             "catalog/nodes",
             "\"agent\""));
+  }
+
+  /**
+   * Does what {@code consul leave} does, without waiting. SIGTERM has the same effect, but Consul
+   * 1.7 can swallow its first signal if it was started on a busy machine.
+   */
+  private void tellAgentToLeave() {
+    var _ = Clients.inThread(() -> Backend.request(agentPort, "PUT", "agent/leave", new byte[0]));
   }
 
   private void awaitList(Endpoint... expected) {
